@@ -250,7 +250,7 @@ let package = Package(
                     "ResourceManager",
                     [
                         "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
-                        "Incidents", "NetworkConditions", "PacemakerServices",
+                        "Incidents", "JSONText", "NetworkConditions", "PacemakerServices",
                         "RemoteExecution", "Replication", "Scheduler", "TransitionGraph", "XMLTree",
                     ],
                     resources: ["Samples"]),
@@ -587,7 +587,8 @@ let package = Package(
                     [
                         "Agents", "AISCheckpoints", "AISLocks", "AISNode", "AISQueues", "AISTypes", "APIMessages",
                         "CIB", "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "Executor", "Fencing",
-                        "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
+                        "Incidents", "JSONText", "Kronosnet", "LocalServices", "Messaging", "PacketCryptography",
+                        "RemoteExecution",
                         "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem", "TransitionGraph",
                         "WitnessProtocol", "XMLTree", heap, argumentParser,
                     ]),

@@ -739,6 +739,12 @@ components:
               node: { type: string }
               kind: { type: string, enum: [not-fenced, left-running, lock-holders] }
               resources: { type: array, items: { type: string }, description: The resources that were left running }
+        outages:
+          type: object
+          description: >-
+            The resources that should run but work on no member. The value is `unknown` if one may be running out of this
+            node's reach, and `harmless` for a planned start or move, or a fence device.
+          additionalProperties: { type: string, enum: [down, unknown, harmless] }
         duplicate_nodes:
           type: array
           items: { type: string }

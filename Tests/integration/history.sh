@@ -52,6 +52,7 @@ for ((death = 1; death <= ${DEATHS:-1}; death++)); do
     wait_for 20 "n1 again" runs_on n2 ticker n1
 done
 on n2 history outages | grep -q 'until n1 was fenced' || fail "no fencing in: $(on n2 history outages)"
+if on n2 history outages tickr 2>/dev/null; then fail "a mistyped name was accepted"; fi
 on n2 history events node-lost | grep -q 'node=n1' || fail "n1 was never lost: $(on n2 history events)"
 on n2 history events n1 | tr -s '[:space:]' ' ' | grep 'Fence (reboot) n1' >/dev/null || fail "no reason for fencing in: $(on n2 history events n1)"
 on n2 history outages --until 1d | grep -q 'No outages' || fail "outages before there was a cluster"

@@ -58,8 +58,8 @@ groups:
           description: "Run `crm cluster network`."
       - alert: LockstepResourceDown
         expr: |
-          max by (job, resource) (ha_cluster_pacemaker_resources{status="active", managed="true"}) == 0
-          and on (job, resource) lockstep_resource_enabled == 1
+          max by (job, resource) (lockstep_resource_down) == 1
+          unless on (job, resource) ha_cluster_pacemaker_resources{status="active", role="unpromoted"} == 1
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -67,9 +67,8 @@ groups:
           description: "Run `lockstep explain {{ $labels.resource }}`."
       - alert: LockstepNotPromoted
         expr: |
-          max by (job, resource) (ha_cluster_pacemaker_resources{status="active", role="unpromoted", managed="true"}) == 1
-          and on (job, resource) lockstep_resource_enabled == 1
-          unless on (job, resource) ha_cluster_pacemaker_resources{status="active", role="promoted"} == 1
+          max by (job, resource) (lockstep_resource_down) == 1
+          and on (job, resource) ha_cluster_pacemaker_resources{status="active", role="unpromoted"} == 1
         for: 2m
         labels: {severity: critical}
         annotations:

@@ -63,6 +63,8 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     case trustUsers = "trust-users"
     /// One message is not delivered to one resource manager.
     case deafenManager = "deafen-manager"
+    /// No outage reaches the timeline.
+    case hideOutages = "hide-outages"
     /// Disks lose the reservation of fencing tokens, and clocks are reset at every start.
     case forgetTokens = "forget-tokens"
     /// One node receives a different checkpoint write than the others.

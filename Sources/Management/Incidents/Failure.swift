@@ -1,4 +1,4 @@
-/// An unplanned event that begins an incident or adds to one.
+/// An event that begins an incident or adds to one.
 package struct Failure: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         case resourceFailed(String, operation: String)
@@ -7,6 +7,12 @@ package struct Failure: Sendable, Equatable {
         case fencingFailed
         /// An address has left the node, because its interface has no carrier.
         case linkDown(address: String)
+        /// A node that was lost or fenced is a member again.
+        case nodeReturned
+        /// A service is down, and no failure explains it.
+        case serviceDown(String)
+        /// Services were not running when the node began to observe them.
+        case coldStart
     }
 
     let kind: Kind
@@ -26,19 +32,24 @@ package struct Failure: Sendable, Equatable {
 
     var resource: String? {
         switch kind {
-        case .resourceFailed(let resource, _), .linkDown(let resource): resource
-        case .nodeLost, .nodeFenced, .fencingFailed: nil
+        case .resourceFailed(let resource, _), .linkDown(let resource), .serviceDown(let resource): resource
+        case .nodeLost, .nodeFenced, .fencingFailed, .nodeReturned, .coldStart: nil
         }
     }
+
+    var isUnexplained: Bool { if case .serviceDown = kind { true } else { false } }
 
     /// What is at fault. Failures with the same subject count as repetitions.
     var subject: String {
         switch kind {
-        case .resourceFailed(let resource, _): "resource \(resource)"
-        case .nodeLost, .nodeFenced, .fencingFailed: "node \(node)"
+        case .resourceFailed(let resource, _), .serviceDown(let resource): Self.subject(of: resource)
+        case .nodeLost, .nodeFenced, .fencingFailed, .nodeReturned: "node \(node)"
+        case .coldStart: "start"
         case .linkDown: "link \(node)"
         }
     }
+
+    static func subject(of resource: String) -> String { "resource \(resource)" }
 
     var summary: String {
         switch kind {
@@ -48,6 +59,9 @@ package struct Failure: Sendable, Equatable {
         case .nodeFenced: "\(node) was fenced"
         case .fencingFailed: "\(node) could not be fenced"
         case .linkDown(let address): "\(node) lost the network link of \(address)"
+        case .nodeReturned: "\(node) has rejoined the cluster"
+        case .serviceDown(let resource): "\(resource) was found not running"
+        case .coldStart: "\(node) started and found services not running"
         }
     }
 }

@@ -7,6 +7,18 @@ package enum IncidentState: String, Sendable {
     case over
 }
 
+/// The sum of some outages of one service.
+struct Downtime: Sendable {
+    /// For how long the service is known to have been down.
+    var seconds = 0.0
+    var certainty = Outage.Certainty.exact
+
+    mutating func add(_ outage: Outage, lasting length: Double) {
+        if outage.certainty != .unconfirmed { seconds += outage.certainty == .exact ? length : outage.confirmedSeconds }
+        if outage.certainty != .exact { certainty = seconds > 0 ? .partial : outage.certainty }
+    }
+}
+
 /// Everything from a failure until the cluster has recovered from it. Times are seconds on a monotonic clock.
 struct Incident: Sendable {
     /// How long resources may stay down before a message says so.
@@ -21,9 +33,9 @@ struct Incident: Sendable {
     /// The ID of the first message, or `nil` before it.
     private(set) var id: String?
     private(set) var failures: [Failure] = []
-    /// The affected resources, each with the length of its outages that have ended.
-    private(set) var downtimes: [String: Double] = [:]
-    /// The affected resources that should be running but are not.
+    /// The affected services, each with what its outages that have ended add up to.
+    private(set) var downtimes: [String: Downtime] = [:]
+    /// The affected services whose outage is not over.
     private(set) var down: Set<String> = []
     private(set) var reported: IncidentState?
     /// Whether the same thing has caused several messages shortly before.
@@ -34,53 +46,89 @@ struct Incident: Sendable {
     /// Whether `unstable` has followed `down`. Allowing that only once limits the number of messages.
     private var hasReportedReturn = false
     private var lacksQuorum = false
+    /// Whether the cluster has not been idle since it was without quorum, or since a cold start. Whatever happens
+    /// meanwhile belongs to this incident.
+    private var isSweeping = false
+    /// The families (see `IncidentContext.family`) in which further outages have the same cause.
+    private var families: Set<Int> = []
     private var lastChange: Double
     private var downSince: Double?
     /// Outages that began earlier have another cause.
     private var earliestOutage: Double
 
-    init(at now: Double) { (begin, lastChange, earliestOutage) = (now, now, now) }
+    init(at now: Double) { (begin, lastChange, earliestOutage) = (now, now, now - 1) }
 
     var isDown: Bool { !down.isEmpty || lacksQuorum }
+
+    /// Names the incident in proposals. Members that have seen different failures still agree on what was down.
+    var subject: String? { downtimes.keys.min().map(Failure.subject) ?? failures.first?.subject }
+
+    func concerns(_ subject: String) -> Bool {
+        failures.contains { $0.subject == subject } || downtimes.keys.contains { Failure.subject(of: $0) == subject }
+    }
 
     /// Whether the failure only continues what has been reported, such as another attempt to start a resource.
     func isContinued(by failure: Failure) -> Bool {
         if case .resourceFailed(let resource, _) = failure.kind, awaited.contains(resource) { return true }
         let isKnown = failures.contains { $0.subject == failure.subject }
-        return isKnown && (isRepetition || failure.kind == .nodeFenced || failure.kind == .fencingFailed)
+        let isSequel = failure.kind == .nodeFenced || failure.kind == .fencingFailed
+        return isKnown && (isRepetition || isSequel) || isSweeping && (isSequel || failure.kind == .nodeReturned)
     }
 
-    mutating func add(_ failure: Failure, affecting resources: [String], at now: Double) {
+    mutating func add(_ failure: Failure, affecting resources: [String], in context: IncidentContext) {
+        // The CIB shows an outage a moment before the report of the failure arrives.
+        if reported == nil { failures.removeAll { $0.resource.map(resources.contains) == true && $0.isUnexplained } }
         if let index = failures.firstIndex(where: { $0.kind == failure.kind && $0.node == failure.node }) {
             failures[index].count += 1
             failures[index].reason = failure.reason
         } else if failures.count < Self.failureLimit {
             failures.append(failure)
         }
-        for resource in resources { downtimes[resource, default: 0] += failure.unnoticedSeconds }
+        for resource in resources {
+            downtimes[resource, default: Downtime()].seconds += failure.unnoticedSeconds
+            families.insert(context.family(resource))
+        }
         // Whatever depends on an address is stopped before the address is.
-        if case .linkDown = failure.kind { earliestOutage = min(earliestOutage, now - 60) }
+        if case .linkDown = failure.kind { earliestOutage = min(earliestOutage, context.now - 60) }
+        if failure.kind == .coldStart { isSweeping = true }
         hasUnreportedFailures = true
-        lastChange = now
+        lastChange = context.now
     }
 
-    /// Adds the outages that the failures have caused, and finds out what is down.
-    mutating func update(ended: [Outage], _ reader: OutageReader, in context: IncidentContext) {
-        let causes = reported == .down ? awaited : Set(downtimes.keys)
-        let families = Set(causes.map(context.family))
-        for outage in ended + reader.outages {
-            let isRelated = families.contains(context.family(outage.resource))
-            let isCaused =
-                outage.begin >= earliestOutage && (isRelated || !context.isQuorate)
-                && !context.isFenceDevice(outage.resource) && context.isWanted(outage.resource)
-            guard isCaused || downtimes[outage.resource] != nil else { continue }
-            downtimes[outage.resource, default: 0] += outage.isOver ? outage.seconds : 0
-            if outage.isOver, reported != .down { downSince = nil }
-        }
-        let candidates = downtimes.keys.filter { reported != .down || families.contains(context.family($0)) }
-        let missing = Set(candidates.filter { reader.nodes(of: $0).isEmpty && context.isWanted($0) })
+    /// Whether an outage that no incident has yet is a consequence of this one.
+    func explains(_ ongoing: OutageRecorder.Ongoing, in context: IncidentContext) -> Bool {
+        let resource = ongoing.outage.resource
+        // A lasting incident must not hide a new outage.
+        let isOpen = reported != .down || isRepetition
+        if downtimes[resource] != nil, isOpen || awaited.contains(resource) { return true }
+        guard !ongoing.outage.isFenceDevice else { return false }
+        if !context.isQuorate || isSweeping && ongoing.outage.cause == .unobserved { return true }
+        return isOpen && ongoing.start >= earliestOutage && families.contains(context.family(resource))
+    }
+
+    mutating func add(_ ongoing: OutageRecorder.Ongoing, in context: IncidentContext) {
+        let resource = ongoing.outage.resource
+        down.insert(resource)
+        downtimes[resource] = downtimes[resource] ?? Downtime()
+        families.insert(context.family(resource))
+        (lastChange, downSince) = (context.now, downSince ?? context.now)
+    }
+
+    mutating func end(_ outage: Outage, at now: Double) {
+        guard down.remove(outage.resource) != nil else { return }
+        downtimes[outage.resource]?.add(outage, lasting: outage.seconds)
+        lastChange = now
+        if reported != .down { downSince = nil }
+    }
+
+    /// Brings what is down up to date, in case the end of an outage was not announced.
+    mutating func update(in context: IncidentContext) {
+        let missing = down.filter { context.outages.ongoing[$0] != nil }
+        for resource in down.subtracting(missing) { downtimes[resource]?.certainty = .partial }
         if missing != down || lacksQuorum == context.isQuorate { lastChange = context.now }
         (down, lacksQuorum) = (missing, !context.isQuorate)
+        isSweeping = lacksQuorum || isSweeping && !context.isIdle
+        families = Set(downtimes.keys.map(context.family))
         downSince = isDown ? downSince ?? context.now : nil
     }
 
@@ -103,7 +151,7 @@ struct Incident: Sendable {
     /// Whether the state is true and has not been reported. It must not depend on the time, which differs between nodes.
     func accepts(_ state: IncidentState) -> Bool {
         switch state {
-        case .down: isDown && (reported != .down || !awaited.isSubset(of: down))
+        case .down: isDown && (reported != .down || !awaited.isSubset(of: down) || !isRepetition && awaited != down)
         case .unstable: !isDown && (reported == nil || reported == .down && !hasReportedReturn)
         case .over: !isDown
         }

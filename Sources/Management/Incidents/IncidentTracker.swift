@@ -1,5 +1,4 @@
 package import ClusterTypes
-package import JSONText
 
 /// What an `IncidentTracker` needs to know about the cluster at one moment.
 package struct IncidentContext {
@@ -12,9 +11,14 @@ package struct IncidentContext {
     package var isQuorate = true
     /// Returns the same number for resources that can cause each other to stop.
     package var family: (_ resource: String) -> Int = { _ in 0 }
-    /// Whether a resource is configured and not disabled.
-    package var isWanted: (_ resource: String) -> Bool = { _ in true }
-    package var isFenceDevice: (_ resource: String) -> Bool = { _ in false }
+    /// The node that runs the tracker.
+    package var node = ""
+    package var outages = OutageRecorder()
+    /// Returns `nil` for a resource that is not configured.
+    package var demand: (_ service: String) -> ServiceReading.Demand? = { _ in .run }
+    package var isFenceDevice: (_ service: String) -> Bool = { _ in false }
+    /// Whether a node is a member, or a remote node is connected.
+    package var isPresent: (_ node: String) -> Bool = { _ in false }
     /// Returns the application's last lines at its latest failure.
     package var output: (_ resource: String, _ node: String) -> String? = { _, _ in nil }
 
@@ -26,7 +30,7 @@ package struct IncidentContext {
 
 /// A member's proposal to send a message about an incident.
 package struct IncidentReport: Sendable, Equatable {
-    /// The subject of the incident's first failure.
+    /// A resource or node that the incident concerns.
     package let subject: String
     package let state: IncidentState
 
@@ -36,7 +40,9 @@ package struct IncidentReport: Sendable, Equatable {
     }
 }
 
-/// Groups failures into incidents, and decides when each deserves a message.
+/// Groups failures and outages into incidents, and decides when each deserves a message.
+///
+/// Every alarming outage ends up in an incident, whether or not a failure was reported for it.
 ///
 /// Every member runs a tracker on the same events, so that an incident outlives any node. Their timers differ, so
 /// `dueReports` only makes proposals. All members then `accept` the proposals in the same order, and the first one counts.
@@ -45,72 +51,95 @@ package struct IncidentTracker: Sendable {
     private static let repetitionLimit = 3
     private static let repetitionWindow = 900.0
 
-    private var reader = OutageReader()
     private var incidents: [Incident] = []
     private var recentMessages: [(subject: String, time: Double)] = []
     /// The nodes whose failure is part of an incident, until they join again.
-    private var absentNodes: Set<String> = []
+    private var absentNodes: [String: (since: Double, hasLeft: Bool)] = [:]
+    /// Whether there may be an outage that no incident has.
+    private var hasStrayOutages = true
 
     package init() {}
 
-    /// How soon `dueReports` must be called, or `nil` if there is no incident.
+    /// How soon `dueReports` must be called, or `nil` if there is neither an incident nor an outage.
     package var reviewInterval: Duration? {
-        incidents.isEmpty ? nil : incidents.contains { $0.reported == nil } ? .milliseconds(250) : .seconds(2)
+        if incidents.contains(where: { $0.reported == nil }) { return .milliseconds(250) }
+        return incidents.isEmpty && !hasStrayOutages ? nil : .seconds(2)
     }
 
-    /// Replaces what is known about where resources run, with phrases such as `web on n1`.
-    package mutating func resume(with places: [String], at now: Double) {
-        reader.replace(places.filter { !absentNodes.contains(String($0.split(separator: " ").last ?? "")) }, at: now)
-    }
-
-    /// Takes an event of the cluster's timeline.
-    package mutating func note(_ name: String, _ fields: JSON, in context: IncidentContext) {
-        func field(_ name: String) -> String { fields[name]?.string ?? "" }
-        switch name {
-        case "node-lost": add(Failure(.nodeLost, on: field("node"), reason: field("evidence")), in: context)
-        case "fencing-succeeded" where field("action") != "on":
-            add(Failure(.nodeFenced, on: field("target")), in: context)
-        case "fencing-failed" where field("action") != "on":
-            add(Failure(.fencingFailed, on: field("target"), reason: field("reason")), in: context)
-        // A remote node does not join, but is probed.
-        case "node-joined", "action-finished": absentNodes.remove(field("node"))
-        case "transition-finished": update(in: context)
-        default: break
+    /// Takes an event of `context.outages`.
+    package mutating func note(_ event: OutageEvent, in context: IncidentContext) {
+        if event.step == .ended {
+            for index in incidents.indices { incidents[index].end(event.outage, at: context.now) }
+        } else if let ongoing = context.outages.ongoing[event.outage.resource] {
+            assign(ongoing, in: context)
         }
-        reader.note(name, fields, at: context.now)
     }
 
+    /// Announces the return of a node that was lost or fenced.
+    package mutating func nodeJoined(_ node: String, in context: IncidentContext) {
+        if absentNodes.removeValue(forKey: node) != nil { add(Failure(.nodeReturned, on: node), in: context) }
+    }
+
+    /// Takes a failure. That of a node must come before `context.outages` has observed its consequences.
     package mutating func add(_ failure: Failure, in context: IncidentContext) {
-        if incidents.isEmpty { _ = reader.removeEnded() }
-        var index =
-            incidents.firstIndex { $0.isContinued(by: failure) } ?? incidents.firstIndex { $0.reported == nil }
-        if index == nil {
-            // Fencing is retried for as long as it fails, and may succeed long after the loss was reported.
-            if failure.resource == nil, failure.kind != .nodeLost, absentNodes.contains(failure.node) { return }
-            update(in: context)
-            index = incidents.count
-            incidents.append(Incident(at: context.now))
-        }
-        guard let index else { return }
         var affected = failure.resource.map { [$0] } ?? []
-        if failure.resource == nil {
-            if failure.kind != .fencingFailed { absentNodes.insert(failure.node) }
-            affected = reader.resources(on: failure.node).filter { !context.isFenceDevice($0) }
+        var isRetry = false
+        if [.nodeLost, .nodeFenced, .fencingFailed].contains(failure.kind) {
+            // Fencing is retried for as long as it fails, and may succeed long after the loss was reported.
+            isRetry = failure.kind != .nodeLost && absentNodes[failure.node] != nil
+            if failure.kind != .fencingFailed, !isRetry { absentNodes[failure.node] = (context.now, false) }
+            affected = context.outages.services(on: failure.node).filter { !context.isFenceDevice($0) }
         }
-        incidents[index].add(failure, affecting: affected, at: context.now)
-        if incidents[index].reported == nil, isRepeating(failure.subject, at: context.now) {
+        guard let index = incident(for: failure, mayBegin: !isRetry, at: context.now) else { return }
+        incidents[index].add(failure, affecting: affected, in: context)
+        if incidents[index].reported == nil, failure.kind != .nodeReturned,
+            isRepeating(failure.subject, at: context.now)
+        {
             incidents[index].isRepetition = true
         }
-        if case .resourceFailed(let resource, _) = failure.kind {
-            reader.fail(resource, on: failure.node, at: context.now)
+        if case .linkDown = failure.kind { return update(in: context) }
+        for ongoing in affected.compactMap({ context.outages.ongoing[$0] }) { assign(ongoing, in: context) }
+    }
+
+    private mutating func incident(for failure: Failure, mayBegin: Bool, at now: Double) -> Int? {
+        let index = incidents.firstIndex { $0.isContinued(by: failure) } ?? incidents.firstIndex { $0.reported == nil }
+        guard index == nil, mayBegin else { return index }
+        incidents.append(Incident(at: now))
+        return incidents.count - 1
+    }
+
+    /// Gives an outage to the incident that explains it, or begins one if it deserves a message of its own.
+    ///
+    /// - Parameter isDue: Whether it does so even if it is planned or unconfirmed.
+    private mutating func assign(_ ongoing: OutageRecorder.Ongoing, isDue: Bool = false, in context: IncidentContext) {
+        let outage = ongoing.outage
+        guard !incidents.contains(where: { $0.down.contains(outage.resource) }) else { return }
+        if let index = incidents.firstIndex(where: { $0.explains(ongoing, in: context) }) {
+            return incidents[index].add(ongoing, in: context)
+        }
+        guard !outage.isFenceDevice else { return }
+        let failure =
+            outage.cause == .unobserved
+            ? Failure(.coldStart, on: context.node)
+            : Failure(.serviceDown(outage.resource), on: "", reason: outage.reason)
+        guard isDue || ongoing.isAlarming && !outage.cause.isPlanned,
+            let index = incident(for: failure, mayBegin: true, at: ongoing.start)
+        else {
+            hasStrayOutages = true
+            return
+        }
+        incidents[index].add(failure, affecting: [], in: context)
+        incidents[index].add(ongoing, in: context)
+        if incidents[index].reported == nil, isRepeating(failure.subject, at: context.now) {
+            incidents[index].isRepetition = true
         }
     }
 
     package mutating func dueReports(in context: IncidentContext) -> [IncidentReport] {
         update(in: context)
         return incidents.compactMap { incident in
-            guard let state = incident.dueState(in: context), let first = incident.failures.first else { return nil }
-            return IncidentReport(subject: first.subject, state: state)
+            guard let state = incident.dueState(in: context), let subject = incident.subject else { return nil }
+            return IncidentReport(subject: subject, state: state)
         }
     }
 
@@ -118,26 +147,51 @@ package struct IncidentTracker: Sendable {
     ///
     /// - Parameter id: Identifies the message on all members.
     package mutating func accept(_ report: IncidentReport, id: String, in context: IncidentContext) -> Notice? {
-        update(in: context)
-        let found = incidents.firstIndex { incident in
-            incident.accepts(report.state) && incident.failures.contains { $0.subject == report.subject }
-        }
+        update(in: context, proposed: report.state == .down ? report.subject : nil)
+        let found = incidents.firstIndex { $0.accepts(report.state) && $0.concerns(report.subject) }
         guard let index = found else { return nil }
         let isNews = incidents[index].report(report.state, id: id)
         let incident = incidents[index]
         if report.state == .over { incidents.remove(at: index) }
         guard isNews else { return nil }
         recentMessages.removeAll { context.now - $0.time > Self.repetitionWindow }
-        recentMessages += Set(incident.failures.map(\.subject)).map { ($0, context.now) }
-        return Notice(id: id, about: incident, state: report.state, reader, in: context)
+        recentMessages += Set(incident.failures.filter { $0.kind != .nodeReturned }.map(\.subject)).map {
+            ($0, context.now)
+        }
+        return Notice(id: id, about: incident, state: report.state, in: context)
     }
 
     private func isRepeating(_ subject: String, at now: Double) -> Bool {
         recentMessages.count { $0.subject == subject && now - $0.time <= Self.repetitionWindow } >= Self.repetitionLimit
     }
 
-    private mutating func update(in context: IncidentContext) {
-        let ended = reader.removeEnded()
-        for index in incidents.indices { incidents[index].update(ended: ended, reader, in: context) }
+    /// Compares the incidents with the present state, which makes up for any event that was lost.
+    ///
+    /// - Parameter proposed: The subject that a member wants to report as down. That member's patience decides, because
+    ///   the members' timers differ.
+    package mutating func update(in context: IncidentContext, proposed: String? = nil) {
+        for index in incidents.indices { incidents[index].update(in: context) }
+        hasStrayOutages = false
+        let stray = context.outages.ongoing.filter { id, _ in !incidents.contains { $0.down.contains(id) } }
+            .sorted { $0.key < $1.key }.map(\.value)
+        func isProposed(_ ongoing: OutageRecorder.Ongoing) -> Bool {
+            Failure.subject(of: ongoing.outage.resource) == proposed
+        }
+        // After a planned stop, the administrator may be between two commands. Once one outage has lasted too long, the
+        // message includes all others.
+        let isOverdue = stray.contains {
+            !$0.outage.isFenceDevice && (isProposed($0) || $0.isAlarming && context.now - $0.start >= Incident.patience)
+        }
+        for ongoing in stray {
+            assign(ongoing, isDue: isOverdue && (ongoing.isAlarming || isProposed(ongoing)), in: context)
+        }
+        for (node, absence) in absentNodes.sorted(by: { $0.key < $1.key }) {
+            // A node that has been fenced remains a member for a moment.
+            if !context.isPresent(node) {
+                absentNodes[node]?.hasLeft = true
+            } else if absence.hasLeft || context.now - absence.since >= Incident.patience {
+                nodeJoined(node, in: context)
+            }
+        }
     }
 }

@@ -25,15 +25,14 @@ package struct Notice: Sendable, Equatable {
         ])
     }
 
-    init(
-        id: String, about incident: Incident, state: IncidentState, _ reader: OutageReader, in context: IncidentContext
-    ) {
-        let ongoing = Dictionary(reader.outages.map { ($0.resource, context.now - $0.begin) }) { $1 }
-        let impacts = incident.downtimes.map { resource, ended in
-            Impact(
-                resource: resource, nodes: reader.nodes(of: resource), seconds: ended + (ongoing[resource] ?? 0),
-                isWanted: context.isWanted(resource))
-        }.sorted { ($0.nodes.isEmpty ? 0 : 1, $0.resource) < ($1.nodes.isEmpty ? 0 : 1, $1.resource) }
+    init(id: String, about incident: Incident, state: IncidentState, in context: IncidentContext) {
+        let impacts = incident.downtimes.map {
+            Impact(of: $0, after: $1, isDown: incident.down.contains($0), in: context)
+        }
+        .sorted { ($0.nodes.isEmpty ? 0 : 1, $0.resource) < ($1.nodes.isEmpty ? 0 : 1, $1.resource) }
+        let others = context.outages.ongoing.filter {
+            $1.isAlarming && $1.isKnown && !$1.outage.isFenceDevice && !incident.down.contains($0)
+        }.keys.sorted()
         let outputs = incident.failures.map { failure -> String? in
             guard case .resourceFailed(let resource, _) = failure.kind else { return nil }
             return context.output(resource, failure.node).map { String($0.suffix(1500)) }
@@ -41,9 +40,14 @@ package struct Notice: Sendable, Equatable {
         let began = CivilClock(
             now: WallTime(seconds: context.clock.now.seconds - Int64(context.now - incident.begin)),
             offset: context.clock.offset)
-        let headline = "\(incident.failures.first?.summary ?? ""); \(Self.outcome(state, impacts))"
+        let first = incident.failures.first { $0.kind != .nodeReturned }
+        var headline = [(first ?? incident.failures.first)?.summary ?? ""]
+        if first != nil || !impacts.isEmpty || state == .down {
+            headline += Self.outcome(state, impacts, areOthersDown: !others.isEmpty).map { [$0] } ?? []
+        }
+        if !others.isEmpty { headline.append("\(Self.names(others, "is", "are")) still DOWN") }
         self.id = id
-        subject = Self.subject(headline, in: context.clusterName)
+        subject = Self.subject(headline.joined(separator: "; "), in: context.clusterName)
 
         var paragraphs = [subject, Self.lines(incident.failures.map(\.sentence)), Self.lines(impacts.map(\.sentence))]
         if let (failure, output) = zip(incident.failures, outputs).first(where: { $1?.isEmpty == false }) {
@@ -64,18 +68,31 @@ package struct Notice: Sendable, Equatable {
         cluster.isEmpty ? headline : "[\(cluster)] \(headline)"
     }
 
-    private static func outcome(_ state: IncidentState, _ impacts: [Impact]) -> String {
-        let missing = impacts.filter { $0.nodes.isEmpty && ($0.isWanted || state != .down) }.map(\.resource)
-        let names = missing.count > 3 ? "\(missing.count) resources" : missing.joined(separator: ", ")
-        let verb = missing.count == 1 ? "is" : "are"
-        switch state {
-        case .down: return missing.isEmpty ? "quorum is lost" : "\(names) \(verb) DOWN"
-        case .unstable: return "recovered, but this keeps happening"
-        case .over where !missing.isEmpty: return "\(names) \(verb) not running"
-        case .over:
-            guard let longest = impacts.map(\.seconds).max(), longest > 0 else { return "no service was interrupted" }
-            return "recovered after \(Outage.text(seconds: longest))"
+    private static func outcome(_ state: IncidentState, _ impacts: [Impact], areOthersDown: Bool) -> String? {
+        func names(_ condition: Impact.Condition, _ singular: String, _ plural: String) -> String? {
+            let matching = impacts.filter { $0.condition == condition }.map(\.resource)
+            return matching.isEmpty ? nil : Self.names(matching, singular, plural)
         }
+        switch state {
+        case .down:
+            return names(.down, "is", "are").map { "\($0) DOWN" }
+                ?? names(.outOfSight, "may", "may").map { "\($0) be DOWN" } ?? "quorum is lost"
+        case .unstable: return "recovered, but this keeps happening"
+        case .over:
+            if let text = names(.disabled, "is", "are") { return "\(text) not running" }
+            if let text = names(.unmanaged, "is", "are") { return "\(text) unmanaged and may be down" }
+            if impacts.contains(where: { $0.downtime.certainty != .exact }) { return "recovered after an unknown time" }
+            if let longest = impacts.map(\.downtime.seconds).max(), longest > 0 {
+                return "recovered after \(Outage.text(seconds: longest))"
+            }
+            return areOthersDown ? nil : "no service was interrupted"
+        }
+    }
+
+    /// Returns some resources followed by a verb, as in `db, web are`.
+    private static func names(_ resources: [String], _ singular: String, _ plural: String) -> String {
+        (resources.count > 3 ? "\(resources.count) resources" : resources.joined(separator: ", ")) + " "
+            + (resources.count == 1 ? singular : plural)
     }
 
     private static func lines(_ all: [String]) -> String {
@@ -86,25 +103,47 @@ package struct Notice: Sendable, Equatable {
 
 /// What an incident has meant for one resource.
 private struct Impact {
+    enum Condition { case running, down, outOfSight, disabled, unmanaged }
+
     let resource: String
     let nodes: [String]
-    let seconds: Double
-    let isWanted: Bool
+    let condition: Condition
+    private(set) var downtime: Downtime
+
+    init(of resource: String, after ended: Downtime, isDown: Bool, in context: IncidentContext) {
+        (self.resource, nodes, downtime) = (resource, context.outages.nodes(of: resource), ended)
+        if let ongoing = context.outages.ongoing[resource] {
+            condition = ongoing.isKnown ? .down : .outOfSight
+            if isDown { downtime.add(ongoing.snapshot(at: context.now), lasting: context.now - ongoing.start) }
+        } else if nodes.isEmpty {
+            let demand = context.demand(resource)
+            condition = demand == .run ? .outOfSight : demand == .unmanaged ? .unmanaged : .disabled
+        } else {
+            condition = .running
+        }
+    }
 
     var sentence: String {
-        let time = Outage.text(seconds: seconds)
-        guard nodes.isEmpty else {
-            let place = "\(resource) runs on \(nodes.joined(separator: ", "))"
-            return seconds > 0 ? "\(place). It was down for \(time)." : "\(place)."
+        let known = Outage.text(seconds: downtime.seconds)
+        let time = downtime.certainty == .exact ? known : "an unknown time (at least \(known))"
+        switch condition {
+        case .running:
+            let place = "\(resource) runs on \(nodes.joined(separator: ", "))."
+            if downtime.certainty == .unconfirmed { return "\(place) It may have been down." }
+            return downtime.seconds > 0 ? "\(place) It was down for \(time)." : place
+        case .down:
+            return downtime.seconds > 0 ? "\(resource) has been down for \(time)." : "\(resource) is not running."
+        case .outOfSight: return "\(resource) is not known to run on any node that can be reached."
+        case .disabled: return "\(resource) has been disabled or deleted."
+        case .unmanaged: return "\(resource) is unmanaged, and is not known to be running."
         }
-        guard isWanted else { return "\(resource) has been disabled or deleted." }
-        return seconds > 0 ? "\(resource) has been down for \(time)." : "\(resource) is not running."
     }
 
     var json: JSON {
         .object([
             "id": .string(resource), "nodes": .array(nodes.map(JSON.string)),
-            "down_seconds": .number((seconds * 1000).rounded() / 1000),
+            "down_seconds": .number((downtime.seconds * 1000).rounded() / 1000),
+            "certainty": .string(downtime.certainty.rawValue),
         ])
     }
 }
@@ -122,6 +161,9 @@ extension Failure {
             case .nodeFenced: "node-fenced"
             case .fencingFailed: "fencing-failed"
             case .linkDown: "link-down"
+            case .nodeReturned: "node-returned"
+            case .serviceDown: "resource-down"
+            case .coldStart: "cold-start"
             }
         return .object([
             "kind": .string(name), "node": .string(node), "resource": resource.map(JSON.string),

@@ -1,14 +1,33 @@
-/// A period during which a resource was not running on any node, divided into recovery phases.
+/// A period during which a service should have run, but was not known to work on any node.
+///
+/// `OutageRecorder` decides what is an outage. The status, notifications, history, metrics and web UI only show it.
 package struct Outage: Sendable, Equatable {
     package enum Cause: Sendable, Equatable {
         case nodeLost(String)
-        /// A monitor found the resource stopped or failed.
+        /// An operation failed, or found the resource stopped.
         case failed(on: String)
-        /// The cluster stopped or demoted the resource, on request or because a dependency was unavailable.
+        /// The cluster stopped or demoted the resource, to move it or because a dependency was unavailable.
         case stopped(on: String)
+        /// The resource was created, enabled or managed again, and has not run since.
+        case notStarted
+        /// The resource was already down when this node began to observe it, as after a power cut.
+        case unobserved
+
+        /// Whether the cluster or an administrator has brought it about.
+        var isPlanned: Bool { if case .stopped = self { true } else { self == .notStarted } }
     }
 
-    /// A step that recovery had to complete before the next one could begin.
+    /// How much the recording node knows.
+    package enum Certainty: String, Sendable {
+        /// The service was down for the whole period.
+        case exact
+        /// It was down, but this node did not observe when that began or ended.
+        case partial
+        /// It may have been running on a node that this one could not reach.
+        case unconfirmed
+    }
+
+    /// A step that recovery had to complete before the next one could begin, or the end of the outage.
     package enum Milestone: Sendable, Equatable {
         case noticed
         /// Quorum was regained. This occurs only if the failure caused a loss of quorum.
@@ -17,6 +36,9 @@ package struct Outage: Sendable, Equatable {
         case stopped(on: String)
         case startBegan
         case runs(on: String)
+        case disabled
+        case unmanaged
+        case deleted
     }
 
     /// One phase of an outage: the time between two consecutive milestones.
@@ -25,25 +47,64 @@ package struct Outage: Sendable, Equatable {
         package var seconds: Double
     }
 
+    /// A resource that is retried for days would otherwise collect phases without limit.
+    private static let spanLimit = 20
+
+    /// The ID of a primitive or a bundle, without an instance number.
     package var resource: String
     package var cause: Cause
+    /// When the outage began, in seconds since the epoch on the recording node's clock. For a node failure, this is when
+    /// the node was last reachable.
+    package var begin: Double
     /// How the loss of the node was detected, as in "its daemon is not running"; `nil` if unknown or for other causes.
     package var evidence: String?
-    /// When the outage began, in seconds since the epoch. For a node failure, this is when the node was last reachable.
-    package var begin: Double
-    /// The phases, which add up to the whole outage.
+    package var isFenceDevice = false
+    package var certainty = Certainty.exact
+    /// For how long the service was seen to be down. It matters only for a `partial` outage that is over.
+    package var confirmedSeconds = 0.0
+    /// The phases so far. They are measured on a monotonic clock.
     package var spans: [Span] = []
     package var isOver = false
 
     package var seconds: Double { spans.reduce(0) { $0 + $1.seconds } }
 
-    /// Appends a phase that ends with `milestone` at `time`, in seconds since the epoch.
-    mutating func reach(_ milestone: Milestone, at time: Double) {
-        spans.append(Span(milestone: milestone, seconds: max(0, time - begin - seconds)))
+    /// Whether the service runs again, and the length of the outage is known.
+    package var isMeasuredRecovery: Bool {
+        if case .runs = spans.last?.milestone { certainty == .exact } else { false }
+    }
+
+    /// Appends a phase that ends with `milestone`, `elapsed` seconds after the outage began.
+    mutating func reach(_ milestone: Milestone, after elapsed: Double) {
+        if spans.count >= Self.spanLimit { spans.removeLast() }
+        spans.append(Span(milestone: milestone, seconds: max(0, elapsed - seconds)))
+    }
+
+    /// The cause, as a clause that can follow "because".
+    package var reason: String {
+        switch cause {
+        case .nodeLost(let node): "\(node) was lost"
+        case .failed(let node): "it failed on \(node)"
+        case .stopped(let node): "the cluster stopped it on \(node)"
+        case .notStarted: "it had not been started"
+        case .unobserved: "it was not running when this node started or rejoined"
+        }
+    }
+
+    /// The length of an outage that is over, as a predicate such as `was down for 1.62 s`.
+    package var lengthText: String {
+        switch certainty {
+        case .exact: "was down for \(Self.text(seconds: seconds))"
+        case .partial where confirmedSeconds >= 0.005:
+            "was down for an unknown time (at least \(Self.text(seconds: confirmedSeconds)))"
+        case .partial: "was down for an unknown time"
+        case .unconfirmed: "may have been down for an unknown time"
+        }
     }
 
     /// Formats a duration as `1.62 s`, `2 min 5 s` or `3 h 10 min`.
     package static func text(seconds: Double) -> String {
+        // A damaged timeline can contain any number.
+        let seconds = seconds > 0 ? min(seconds, 1e12) : 0
         let whole = Int(seconds.rounded())
         switch whole {
         case ..<60:

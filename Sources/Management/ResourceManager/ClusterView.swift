@@ -56,15 +56,6 @@ struct ClusterView {
         ConfigurationReader(configuration, in: document.root, clock: clock)
     }
 
-    /// The resources that are running, such as `web on n1` and `db promoted on n2`.
-    func activeResources(where isIncluded: (RecordedResource) -> Bool = { _ in true }) -> [String] {
-        document.status.children("node_state").filter { $0["expected"] != "down" }.flatMap { state in
-            RecordedResource.active(in: state).filter(isIncluded).map {
-                "\($0.id)\($0.mayBePromoted ? " promoted" : "") on \(state["uname"] ?? state.id ?? "")"
-            }
-        }.sorted()
-    }
-
     /// Returns the `lrm_resource` elements of the resources that `shutdown-lock` has locked to a node.
     func lockedResources(of node: some NodeStateOwner) -> [XMLElement] {
         options.locksAtShutdown ? document.shutdownLockedResources(of: node) : []

@@ -2,13 +2,19 @@ internal import APIMessages
 import Agents
 import ClusterTypes
 
-// Routes events to the alerts and notifications.
+// Routes events to the outages, alerts and notifications.
 extension ResourceManagerNode {
     mutating func subscribe(_ subscriptions: [AlertSubscription]) {
         alerts.subscribe(subscriptions.filter { !$0.isNotification }, document: document)
         let recipients = subscriptions.filter(\.isNotification)
         tellNotifications(.configured(recipients), force: !recipients.isEmpty)
         perform(alerts.changedFindings())
+    }
+
+    mutating func updateOutages() {
+        let surroundings = Outages.Surroundings(
+            cluster: cluster, isIdle: activity == .idle, ringSize: quorum.view?.members.count ?? 0)
+        perform(alerts.outages.update(in: surroundings))
     }
 
     mutating func alertFinished(_ run: AgentRunID, _ outcome: AgentOutcome) {
@@ -20,7 +26,8 @@ extension ResourceManagerNode {
     mutating func tellNotifications(_ input: @autoclosure () -> Notifications.Input, force: Bool = false) {
         guard force || alerts.notifications.isActive else { return }
         let surroundings = IncidentObserver.Surroundings(
-            cluster: cluster, isIdle: activity == .idle, dependencies: configuration.dependencies,
+            cluster: cluster, isIdle: activity == .idle, outages: alerts.outages,
+            dependencies: configuration.dependencies,
             links: operations.links
         ) { [health, cluster] kind, resource, node in
             health.findings.all(in: cluster)[node]?.first { $0.kind == kind && $0.subject == baseName(resource) }?

@@ -29,13 +29,15 @@ extension ResourceManagerNode {
                 }
                 perform(alerts.nodeStatesChanged(summary.nodeStates, in: cluster))
                 if summary.changedConfiguration { configurationChanged(to: summary.version) }
+                alerts.outages.cibChanged(summary, in: cluster)
                 perform(lifecycle.cibChanged(in: cluster))
             case .adopted(let version):
                 membership.cibWasReplaced()
                 remotes.cibWasReplaced()
                 alerts.cibWasReplaced()
                 loadConfiguration()
-                publish(.configurationAdopted(version: version.description, active: cluster.activeResources()))
+                alerts.outages.cibChanged(nil, in: cluster)
+                publish(.configurationAdopted(version: version.description))
             case .synchronized:
                 if cluster.groupMembers.count > 1 { quorum.endInitialWait() }
                 settleMembership()

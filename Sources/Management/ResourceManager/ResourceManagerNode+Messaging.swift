@@ -13,6 +13,7 @@ extension ResourceManagerNode {
         case .groupChanged(let group):
             guard group.group == .resourceManager else { return }
             if lifecycle.phase == .departing, !group.members.contains(settings.member) { return exit(.shutDown) }
+            alerts.outages.groupChanged()
             perform(channel.groupChanged(group, at: now))
         case .quorumChanged(let view):
             quorum.ringChanged(view)
@@ -78,9 +79,11 @@ extension ResourceManagerNode {
                 lifecycle.shutdown.actionBegan()
                 perform(tasks.actionBegan(in: cluster))
             }
+            alerts.outages.actionBegan(order, in: cluster)
             perform(transitions.actionDelivered(order, from: sender.node, in: cluster))
         case .reported(let report):
             guard isFromDC || sender.node == report.node else { return }
+            alerts.outages.actionEnded(report, in: cluster)
             tellNotifications(.reported(report))
             perform(transitions.actionReported(report, in: cluster))
             if !report.judgement.isFailure, ["start", "monitor"].contains(report.key.operation) {
@@ -101,6 +104,7 @@ extension ResourceManagerNode {
             perform(transitions.announced(announcement, isOwn: sender.node == settings.node))
             // The DC announces its activity only after it has recorded the nodes that joined.
             membership.controllerBecameActive(isOwn: sender == settings.member)
+            alerts.outages.controllerAnnounced(announcement.activity, in: cluster)
             configuration.clearStartState()
             perform(operations.recordLateHistory(nodeName: settings.nodeName, remotes: remotes.connected))
             perform(operations.links.updateAttributes(in: cluster))

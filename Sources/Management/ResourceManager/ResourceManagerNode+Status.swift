@@ -48,6 +48,7 @@ extension ResourceManagerNode {
         status.lateNodes = fencing.awaitedNodes(in: cluster).map { .init(node: $0, wait: remaining) }
         status.shutdownObstacle = lifecycle.shutdown.obstacle
         status.spareVotes = quorum.spareVotes
+        status.outages = alerts.outages.status
         return status
     }
 
@@ -63,6 +64,7 @@ extension ResourceManagerNode {
         status.defects = status.defects.filter { access[$0.key] != .none }
         status.retries = status.retries.filter { !access.hiddenResources.contains(baseName($0.key)) }
         let hiddenPrimitives = Set(access.hiddenResources.map(baseName))
+        status.outages = status.outages.filter { !hiddenPrimitives.contains($0.key) }
         status.findings = status.findings.filter { access[$0.key] != .none }.mapValues { findings in
             findings.filter { $0.kind != .file && !hiddenPrimitives.contains($0.subject) }
         }

@@ -74,6 +74,7 @@ package struct ResourceManagerNode: Sendable {
         if quorum.view?.witness != nil { sendWitnessHints() }
         if lifecycle.phase == .leaving { advanceShutdown() }
         if fencing.hasApplications, settings.watchdog != nil { awaitWatchdogsForLocks() }
+        if alerts.outages.isDue, !isRequest { updateOutages() }
         if requests.hasWatches {
             // Each request is checked again, because the ACLs may have changed while it waited.
             for watch in requests.removeWatches(ifNot: document.version) {
@@ -174,6 +175,7 @@ package struct ResourceManagerNode: Sendable {
         if let view = quorum.view { tellReplica(.quorumChanged(view)) }
         membership.start(as: settings.member, incarnation: incarnation)
         loadConfiguration()
+        alerts.outages.cibChanged(nil, in: cluster)
         emit(.messaging(.join(.resourceManager)))
     }
 
@@ -189,6 +191,7 @@ package struct ResourceManagerNode: Sendable {
         case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))
         case .readiness: perform(tasks.readinessIsDue(isClusterIdle: activity == .idle, in: cluster))
         case .notifications: tellNotifications(.timerFired)
+        case .outages: alerts.outages.timerFired()
         case .heartbeat: perform(channel.heartbeatDue())
         case .pacemakerGrace: perform(pacemaker.graceEnded(in: cluster))
         case .store: tellReplica(.storeTimedOut)
@@ -242,6 +245,7 @@ package struct ResourceManagerNode: Sendable {
     mutating func publish(_ kind: ClusterEvent.Kind) {
         let event = ClusterEvent(time: wallTime, kind: kind)
         emit(.publish(event))
+        alerts.outages.note(kind, at: now)
         tellNotifications(.published(event))
     }
 

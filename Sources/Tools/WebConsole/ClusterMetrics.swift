@@ -255,7 +255,16 @@ struct ClusterMetrics {
 
     private func addRecoveries(_ metrics: inout MetricsText) {
         let limits = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800]
-        let over = Dictionary(grouping: outages.filter(\.isOver), by: \.resource).sorted { $0.key < $1.key }
+        let services = Set(status.resources.flatMap(\.serviceIDs))
+        if let activity {
+            metrics.begin(.resourceDown)
+            for id in services.sorted() where activity.outages[id] != .unknown {
+                metrics.add(["resource": id], activity.outages[id] == .down)
+            }
+        }
+        let outages = outages.filter(\.isMeasuredRecovery)
+        let over = Dictionary(grouping: outages.filter { services.contains($0.resource) }, by: \.resource)
+            .sorted { $0.key < $1.key }
         metrics.begin(.recovery)
         for (resource, outages) in over {
             metrics.add(("resource", resource), outages.map(\.seconds), limits: limits)
@@ -269,23 +278,17 @@ struct ClusterMetrics {
 }
 
 extension ResourceCondition {
+    /// The IDs under which the outages of this resource are recorded. A deleted resource has none.
+    fileprivate var serviceIDs: [String] {
+        switch kind {
+        case .primitive, .bundle: isOrphaned ? [] : [configuredID]
+        case .group, .clone: parts.flatMap(\.serviceIDs)
+        }
+    }
+
     /// The name of each primitive in this resource, and whether neither it nor a parent is disabled.
     fileprivate var enabledStates: [(name: String, isEnabled: Bool)] {
         if case .primitive = kind { return [(name, !isDisabled)] }
         return parts.flatMap(\.enabledStates).map { ($0.name, $0.isEnabled && !isDisabled) }
-    }
-}
-
-extension Outage.Milestone {
-    /// The name of the recovery phase that ends at this milestone.
-    fileprivate var phase: String {
-        switch self {
-        case .noticed: "notice"
-        case .quorate: "quorum"
-        case .fenced: "fence"
-        case .stopped: "stop"
-        case .startBegan: "decide"
-        case .runs: "start"
-        }
     }
 }

@@ -17,6 +17,7 @@ package enum Metric: String, CaseIterable {
     case faultyLinks = "ha_cluster_corosync_ring_errors"
     case links = "ha_cluster_corosync_rings"
     case resourceEnabled = "lockstep_resource_enabled"
+    case resourceDown = "lockstep_resource_down"
     case recovery = "lockstep_recovery_seconds"
     case recoveryPhase = "lockstep_recovery_phase_seconds"
     case fencingConfigured = "lockstep_fencing_configured"
@@ -82,6 +83,8 @@ package enum Metric: String, CaseIterable {
         case .links:
             (["ring_id", "node_id", "number", "address"], "Whether the link connects this node to all other nodes")
         case .resourceEnabled: (["resource"], "Whether target-role allows the resource to be fully active")
+        case .resourceDown:
+            (["resource"], "Whether the resource should run but does not; absent if this node cannot know")
         case .recovery: (["resource"], "Duration of each outage of the resource")
         case .recoveryPhase:
             (

@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import ClusterClient
 internal import ClusterCommands
 internal import ClusterSession
@@ -86,7 +87,9 @@ final class StatusEventStream: IteratorProtocol {
             guard let input = try? session.schedulerInput(session.connection().document()) else { return }
             output.append(ServerSentEvent("plan", data: TransitionDiagram(schedule(input).graph, title: "").json.text))
         case .outages:
-            sendIfChanged("outages", JSON.array(backend.timeline.outages().suffix(20).reversed().map(\.json)).text)
+            guard let activity = try? session.connection().activity() else { return }
+            let outages = backend.timeline.outages { activity.outages[$0] != nil }.filter { !$0.isFenceDevice }
+            sendIfChanged("outages", JSON.array(outages.suffix(20).reversed().map(\.json)).text)
         case .links: sendIfChanged("messaging", backend.messaging().text)
         case .listen(let timeout):
             guard let changes = try listen(for: timeout) else {
@@ -146,7 +149,7 @@ extension Outage {
     fileprivate var json: JSON {
         .object([
             "resource": .string(resource), "reason": .string(reason), "begin": .number(begin), "over": .bool(isOver),
-            "seconds": .number(seconds),
+            "seconds": .number(seconds), "certainty": .string(certainty.rawValue),
             "spans": .array(
                 spans.filter { $0.seconds >= 0.0005 }.map { span in
                     .object(["until": .string(words(span.milestone)), "seconds": .number(span.seconds)])

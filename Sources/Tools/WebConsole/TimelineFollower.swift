@@ -10,7 +10,7 @@ final class TimelineFollower: Sendable {
         var descriptor: Int32 = -1
         /// An incomplete last line.
         var rest: [UInt8] = []
-        var reader = OutageReader()
+        var history = OutageHistory()
     }
 
     private let path: String
@@ -21,21 +21,24 @@ final class TimelineFollower: Sendable {
     deinit { reading.withLock { if $0.descriptor >= 0 { close($0.descriptor) } } }
 
     /// Returns the resource outages in the current and the rotated timeline file, oldest first.
-    func outages() -> [Outage] {
-        reading.withLock { reading in
-            if reading.descriptor < 0 {
+    ///
+    /// - Parameter isDown: Whether the daemon knows a resource to have an outage now.
+    func outages(isDown: (String) -> Bool = { _ in true }) -> [Outage] {
+        var history = reading.withLock { reading in
+            // After a rotation, reading both files again drops the outages that have left them.
+            var (present, own) = (stat(), stat())
+            if reading.descriptor < 0
+                || stat(path, &present) == 0 && fstat(reading.descriptor, &own) == 0 && present.st_ino != own.st_ino
+            {
+                reading.history = OutageHistory()
                 readAll(&reading, open(path + ".old", O_RDONLY | O_CLOEXEC))
                 readAll(&reading, open(path, O_RDONLY | O_CLOEXEC))
             }
             readAll(&reading, reading.descriptor)
-            // When the file has been rotated, finish reading it and continue with the new one.
-            var (present, own) = (stat(), stat())
-            if stat(path, &present) == 0, fstat(reading.descriptor, &own) == 0, present.st_ino != own.st_ino {
-                readAll(&reading, reading.descriptor)
-                readAll(&reading, open(path, O_RDONLY | O_CLOEXEC))
-            }
-            return reading.reader.outages
+            return reading.history
         }
+        history.closeAll(except: isDown)
+        return history.outages
     }
 
     /// Reads and processes the unread lines of the timeline file `descriptor`. If `reading` was following a different
@@ -52,7 +55,7 @@ final class TimelineFollower: Sendable {
             reading.rest += buffer[..<count]
             guard let end = reading.rest.lastIndex(of: UInt8(ascii: "\n")) else { continue }
             for line in reading.rest[..<end].split(separator: UInt8(ascii: "\n")) {
-                if let event = try? TimelineEvent(line: line) { reading.reader.note(event) }
+                if let event = try? TimelineEvent(line: line) { reading.history.note(event) }
             }
             reading.rest.removeSubrange(...end)
         }

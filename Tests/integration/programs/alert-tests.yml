@@ -67,18 +67,12 @@ tests:
         exp_samples:
           - {labels: '{alertname="LockstepNetworkFault", job="lossy"}', value: 1}
           - {labels: '{alertname="LockstepLinkDown", job="down", number="0"}', value: 1}
-  - name: Disabled, unmanaged and partly running resources are not down
+  - name: A resource that is down is reported once
     interval: 1m
     input_series:
-      - {series: 'ha_cluster_pacemaker_resources{resource="down", role="stopped", status="active", managed="true"}', values: 0+0x3}
-      - {series: 'lockstep_resource_enabled{resource="down"}', values: 1+0x3}
-      - {series: 'ha_cluster_pacemaker_resources{resource="disabled", role="stopped", status="active", managed="true"}', values: 0+0x3}
-      - {series: 'lockstep_resource_enabled{resource="disabled"}', values: 0+0x3}
-      - {series: 'ha_cluster_pacemaker_resources{resource="unmanaged", role="stopped", status="active", managed="false"}', values: 0+0x3}
-      - {series: 'lockstep_resource_enabled{resource="unmanaged"}', values: 1+0x3}
-      - {series: 'ha_cluster_pacemaker_resources{resource="clone", role="stopped", status="active", managed="true"}', values: 0+0x3}
-      - {series: 'ha_cluster_pacemaker_resources{resource="clone", role="started", status="active", managed="true"}', values: 1+0x3}
-      - {series: 'lockstep_resource_enabled{resource="clone"}', values: 1+0x3}
+      - {series: 'lockstep_resource_down{resource="down", instance="a"}', values: 1+0x3}
+      - {series: 'lockstep_resource_down{resource="down", instance="b"}', values: 1+0x3}
+      - {series: 'lockstep_resource_down{resource="running", instance="a"}', values: 0+0x3}
     promql_expr_test:
       - expr: *firing
         eval_time: 1m
@@ -91,12 +85,12 @@ tests:
     interval: 1m
     input_series:
       - {series: 'ha_cluster_pacemaker_resources{resource="bad", role="unpromoted", status="active", managed="true"}', values: 1+0x3}
-      - {series: 'lockstep_resource_enabled{resource="bad"}', values: 1+0x3}
+      - {series: 'lockstep_resource_down{resource="bad"}', values: 1+0x3}
       - {series: 'ha_cluster_pacemaker_resources{resource="good", role="unpromoted", status="active", managed="true"}', values: 1+0x3}
       - {series: 'ha_cluster_pacemaker_resources{resource="good", role="promoted", status="active", managed="true"}', values: 1+0x3}
-      - {series: 'lockstep_resource_enabled{resource="good"}', values: 1+0x3}
+      - {series: 'lockstep_resource_down{resource="good"}', values: 0+0x3}
       - {series: 'ha_cluster_pacemaker_resources{resource="demoted", role="unpromoted", status="active", managed="true"}', values: 1+0x3}
-      - {series: 'lockstep_resource_enabled{resource="demoted"}', values: 0+0x3}
+      - {series: 'lockstep_resource_down{resource="demoted"}', values: 0+0x3}
     promql_expr_test:
       - expr: *firing
         eval_time: 3m

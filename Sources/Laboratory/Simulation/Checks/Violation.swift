@@ -68,6 +68,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         /// The response to a configuration change correctly states whether the change is durable, and which nodes'
         /// disks are failing.
         case honestAnswers = "honest answers"
+        /// The recorded outages and the notifications match what a client would have seen.
+        case trueOutages = "true outages"
         /// After the faults stop, all nodes have the same CIB.
         case equalReplicas = "equal replicas"
         /// No multicast is larger than the group accepts.

@@ -25,6 +25,7 @@ struct OperatorRepair {
             if repairHosts(), repairNodeList(), let local = client.reachable.first {
                 if isRestored, isStable() {
                     cluster.outcome.settlingTime = cluster.now - start
+                    cluster.randomOperator?.outageChecker.finish(client: client)
                     cluster.isSending = false
                     cluster.checkReplicas()
                     cluster.ais?.finish()

@@ -17,6 +17,7 @@ final class RandomOperator {
 
     let hosts: SimulatedHosts
     let client: OperatorClient
+    let outageChecker: OutageChecker
     private unowned let cluster: SimulatedCluster
     private let procedures: NodeProcedures
     private var generator: SeededGenerator
@@ -28,6 +29,7 @@ final class RandomOperator {
     init(_ cluster: SimulatedCluster) {
         self.cluster = cluster
         (hosts, client) = (SimulatedHosts(cluster), OperatorClient(cluster))
+        outageChecker = OutageChecker(cluster)
         procedures = NodeProcedures(cluster, client, hosts)
         var generator = SeededGenerator(seed: cluster.options.seed ^ 0x6F70_6572)
         let subjects = generator.shuffled(OperatorCommand.subjects).prefix(3 + generator.below(6))
@@ -43,6 +45,7 @@ final class RandomOperator {
             hasWitness: cluster.witness != nil)
         for host in cluster.nodes { host.file = file }
         client.after(.seconds(2)) { [unowned self] in act() }
+        outageChecker.begin()
         scheduleFault()
         reportConnectivity()
     }

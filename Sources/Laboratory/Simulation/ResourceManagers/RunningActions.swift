@@ -33,6 +33,8 @@ struct RunningActions {
 
     var isEmpty: Bool { actions.isEmpty }
 
+    func concern(_ resource: String) -> Bool { actions.contains { $0.subject.resource == resource } }
+
     /// Returns the new action's ID.
     mutating func begin(_ subject: AgentInvocation.ResourceAction, isDeferred: Bool, deadline: Instant) -> Int {
         lastID += 1

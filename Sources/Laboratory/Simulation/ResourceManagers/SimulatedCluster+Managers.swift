@@ -123,6 +123,7 @@ extension SimulatedCluster {
         nodes[node].manager?.core.receive(event, at: time, wallTime: wallTime, into: &effects)
         for effect in effects { perform(effect, forManagerOf: node) }
         ais?.managerChanged(node)
+        randomOperator?.outageChecker.saw(effects, on: node)
         if options.selfTest == .exitUnfenced, selfTestIsDue, now > .origin + faultTime / 4, nodes[node].manager != nil {
             selfTestIsDue = false
             perform(.exit(.fenced(by: name(node), resetsMachine: true)), forManagerOf: node)

@@ -30,6 +30,7 @@ extension SimulatedCluster {
                 $0.children = devices + resources.map(ConfigurationEdits.definition)
             }
             configuration.withChild("constraints") { $0.children = [ConfigurationEdits.connectivityPreference] }
+            configuration.children.append(XMLElement("alerts", children: [OutageChecker.alert]))
         }
         return try? CIBDocument(root)
     }

@@ -28,13 +28,13 @@ struct DefectSearch: Sendable {
     /// The kind of simulation into which a defect is introduced.
     enum Setting {
         case shortMessaging, messaging, wideArea, cluster, hardPair, watchdog, watchdogAndDevice, witness, ais
-        case brokenNetwork
+        case brokenNetwork, randomOperator
 
         /// A checker that needs more seeds than this has become too insensitive.
         fileprivate var lastSeed: UInt64 {
             switch self {
             case .wideArea: 1
-            case .cluster: 20
+            case .cluster, .randomOperator: 20
             case .shortMessaging, .hardPair: 40
             case .watchdog, .watchdogAndDevice, .witness, .ais, .brokenNetwork: 100
             case .messaging: 600
@@ -55,6 +55,7 @@ struct DefectSearch: Sendable {
             case .witness: run.hasWitness = true
             case .ais: run.usesAIS = true
             case .brokenNetwork: run.hasBrokenNetwork = true
+            case .randomOperator: run.hasOperator = true
             }
             return run
         }
@@ -82,6 +83,7 @@ struct DefectSearch: Sendable {
         Self(.fenceNothing, fails: .oneActive, .fencingFirst, in: .cluster),
         Self(.forgetDocuments, fails: .durability, in: .cluster),
         Self(.deafenManager, fails: .equalReplicas, .convergence, in: .cluster),
+        Self(.hideOutages, fails: .trueOutages, in: .randomOperator),
         Self(.waitForDisk, fails: .recoveryWithoutDisk, in: .cluster),
         Self(.trustUsers, fails: .harmlessUsers, in: .cluster),
         Self(.hidePayloadLimit, fails: .messagesFit, in: .hardPair),

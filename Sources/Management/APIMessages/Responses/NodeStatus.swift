@@ -73,6 +73,15 @@ package struct NodeStatus: Sendable, Equatable {
         }
     }
 
+    /// What is known about a service that should run, but works on no member.
+    package enum OutageKind: String, Sendable {
+        case down
+        /// It may be running on a node that this one cannot reach.
+        case unknown
+        /// The cluster is starting or moving it as planned, or it is a fence device.
+        case harmless
+    }
+
     /// The node that reported this status.
     package let localNode: NamedNode
     package var phase: Phase
@@ -91,6 +100,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var delayedRestarts: [DelayedRestart] = []
     /// The time until the next attempt to start each resource that has failed on every node, by resource ID.
     package var retries: [String: Duration] = [:]
+    /// The services that have an outage now, by the ID of their primitive or bundle.
+    package var outages: [String: OutageKind] = [:]
     package var unreleasedWork: [UnreleasedWork] = []
     /// The nodes as which a second host has tried to join within the last hour.
     package var duplicateNodes: [String] = []
@@ -135,6 +146,9 @@ package struct NodeStatus: Sendable, Equatable {
     package var node: String { localNode.name }
     /// The names of the members.
     package var members: [String] { memberNodes.map(\.name) }
+
+    /// Returns the services that have an outage of this kind, sorted.
+    package func services(_ kind: OutageKind) -> [String] { outages.filter { $0.value == kind }.keys.sorted() }
 
     package init(
         node: NamedNode, phase: Phase, members: [NamedNode] = [], isQuorate: Bool = false,

@@ -44,6 +44,8 @@ extension NodeStatus {
             "delayed_restarts": .array(delayedRestarts.map(\.json)), "witness": witness?.json,
             "retries": .object(
                 retries.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .integer($0.value.milliseconds)) }),
+            "outages": .object(
+                outages.sorted { $0.key < $1.key }.map { JSON.Member($0.key, .string($0.value.rawValue)) }),
             "unreleased": .array(unreleasedWork.map(\.json)),
             "duplicate_nodes": .array(duplicateNodes.map(JSON.string)),
             "late_nodes": .array(lateNodes.map(\.json)),
@@ -90,6 +92,9 @@ extension NodeStatus {
         pauses = (json["pauses"]?.array ?? []).compactMap(Pause.init)
         if case .object(let resources) = json["retries"] {
             for resource in resources { retries[resource.name] = resource.value.integer.map { .milliseconds($0) } }
+        }
+        if case .object(let services) = json["outages"] {
+            for service in services { outages[service.name] = service.value.string.flatMap(OutageKind.init) }
         }
         delayedRestarts = (json["delayed_restarts"]?.array ?? []).compactMap(DelayedRestart.init)
         witness = json["witness"].flatMap(Witness.init)

@@ -27,6 +27,7 @@ struct Alerts: Sendable {
     private var failures: [(subscription: AlertSubscription, problem: String)] = []
     private var findings: [NodeFinding] = []
     var notifications = Notifications()
+    var outages = Outages()
 
     var isEmpty: Bool { subscriptions.isEmpty }
 

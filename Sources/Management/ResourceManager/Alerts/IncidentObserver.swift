@@ -1,13 +1,10 @@
 internal import APIMessages
 import Agents
-import CIB
 import CIBReading
 import ClusterTypes
 import Executor
 import Fencing
 import Incidents
-import JSONText
-import XMLTree
 
 /// Tells an `IncidentTracker` what happens in the cluster.
 struct IncidentObserver: Sendable {
@@ -15,88 +12,80 @@ struct IncidentObserver: Sendable {
     struct Surroundings {
         let cluster: ClusterView
         let isIdle: Bool
+        let outages: Outages
         let dependencies: ResourceDependencies
         let links: ServiceLinks
         /// Returns the detail of a node's finding about a resource.
         let finding: (_ kind: NodeFinding.Kind, _ resource: String, _ node: String) -> String?
-
-        fileprivate var seconds: Double { Double(cluster.now.nanoseconds) / 1e9 }
     }
 
     private var tracker = IncidentTracker()
-    private var disabled: Set<String> = []
-    private var unmanaged: Set<String> = []
-    private var fenceDevices: Set<String> = []
-
-    init(_ surroundings: Surroundings) { resume(in: surroundings) }
 
     var reviewInterval: Duration? { tracker.reviewInterval }
 
-    mutating func configurationChanged(in cluster: ClusterView) {
-        let primitives = cluster.reader.primitives()
-        disabled = Set(primitives.filter(\.isDisabled).map(\.id))
-        unmanaged = Set(primitives.filter { !$0.isManaged }.map(\.id))
-        fenceDevices = Set(primitives.filter { $0.element["class"] == "stonith" }.map(\.id))
-    }
-
     mutating func observe(_ event: ClusterEvent, in surroundings: Surroundings) {
+        var context: IncidentContext { Self.context(surroundings) }
+        let unfencing = FencingAction.on.rawValue
         switch event.kind {
-        case .configurationAdopted: resume(in: surroundings)
-        case .fencingFailed(_, _, FencingOutcome.Result.spared.description): break
-        default: tracker.note(event.name, .object(event.members), in: context(surroundings))
+        case .outage(let event): tracker.note(event, in: context)
+        case .nodeLost(let node, let evidence):
+            tracker.add(Failure(.nodeLost, on: node, reason: evidence ?? ""), in: context)
+        case .fencingSucceeded(let node, let action, _) where action != unfencing:
+            tracker.add(Failure(.nodeFenced, on: node), in: context)
+        case .fencingFailed(let node, let action, let result) where action != unfencing && result != .spared:
+            tracker.add(Failure(.fencingFailed, on: node, reason: result.description), in: context)
+        case .nodeJoined(let node): tracker.nodeJoined(node, in: context)
+        // No event announces that a remote node has returned.
+        case .transitionFinished: tracker.update(in: context)
+        default: break
         }
     }
 
-    /// Takes the result of an operation, before the events that it causes.
+    /// Takes the result of an operation.
     mutating func observe(_ report: ActionReport, in surroundings: Surroundings) {
-        let (cluster, context) = (surroundings.cluster, context(surroundings))
+        let cluster = surroundings.cluster
         let (resource, operation, node) = (report.key.resource, report.key.operation, cluster.name(of: report.place))
         guard !report.isCancellation, report.status != .cancelled, operation != "notify" else { return }
+        let service = surroundings.outages.catalog.service(ofHistory: resource)
+        var failure: Failure
         if report.judgement.isFailure {
             // A standby that lacks the software has not failed, and neither has what an administrator is working on.
             let isAbsent = report.judgement.isProbe && [.notInstalled, .invalidParameter].contains(report.code)
-            let isManual = unmanaged.contains(baseName(resource)) || cluster.reader.isInMaintenance(node: node)
+            let isManual = service?.demand == .unmanaged || cluster.reader.isInMaintenance(node: node)
             guard !isAbsent, !isManual, !report.ignoresFailure else { return }
-            let failure = Failure(.resourceFailed(resource, operation: operation), on: node, reason: report.outcome)
-            tracker.add(failure, in: context)
-        } else if operation == "stop", context.isWanted(resource),
+            let kind = Failure.Kind.resourceFailed(service?.id ?? resource, operation: operation)
+            failure = Failure(kind, on: node, reason: report.outcome)
+        } else if operation == "stop", let service, service.demand == .run,
             let interface = surroundings.finding(.linkDown, resource, node)
         {
-            var failure = Failure(
-                .linkDown(address: resource), on: node, reason: "\(interface) has no carrier or no address")
+            failure = Failure(
+                .linkDown(address: service.id), on: node, reason: "\(interface) has no carrier or no address")
             failure.unnoticedSeconds = Double(surroundings.links.delay(of: resource).milliseconds) / 1000
-            tracker.add(failure, in: context)
-        } else if report.key.interval > .zero {
-            // The timeline has no event for a monitor that succeeds again without a restart.
-            let kind = ClusterEvent.Kind.actionFinished(
-                operation: report.key.description, resource: resource, node: node,
-                resultCode: Int(report.code.rawValue), outcome: report.outcome)
-            observe(ClusterEvent(time: cluster.wallTime, kind: kind), in: surroundings)
+        } else {
+            return
         }
+        tracker.add(failure, in: Self.context(surroundings))
     }
 
     mutating func dueReports(in surroundings: Surroundings) -> [IncidentReport] {
-        tracker.dueReports(in: context(surroundings))
+        tracker.dueReports(in: Self.context(surroundings))
     }
 
     mutating func accept(_ report: IncidentReport, id: String, in surroundings: Surroundings) -> Notice? {
-        var context = context(surroundings)
-        context.clusterName = surroundings.cluster.settings.clusterName ?? ""
-        return tracker.accept(report, id: id, in: context)
+        tracker.accept(report, id: id, in: Self.context(surroundings))
     }
 
-    private mutating func resume(in surroundings: Surroundings) {
-        tracker.resume(with: surroundings.cluster.activeResources { !$0.hasFailed }, at: surroundings.seconds)
-    }
-
-    private func context(_ surroundings: Surroundings) -> IncidentContext {
-        let (cluster, dependencies) = (surroundings.cluster, surroundings.dependencies)
-        var context = IncidentContext(now: surroundings.seconds, clock: cluster.clock)
+    private static func context(_ surroundings: Surroundings) -> IncidentContext {
+        let (cluster, outages) = (surroundings.cluster, surroundings.outages)
+        var context = IncidentContext(now: cluster.now.seconds, clock: cluster.clock)
+        (context.clusterName, context.node) = (cluster.settings.clusterName ?? "", cluster.settings.nodeName)
         context.isIdle = surroundings.isIdle
         context.isQuorate = cluster.isQuorate || cluster.options.ignoresQuorum
-        context.family = { dependencies.component(of: $0) }
-        context.isWanted = { [disabled] in dependencies.knows($0) && !disabled.contains(baseName($0)) }
-        context.isFenceDevice = { [fenceDevices] in fenceDevices.contains(baseName($0)) }
+        context.outages = outages.recorder
+        context.family = surroundings.dependencies.component(of:)
+        context.demand = { outages.catalog.services[$0]?.demand }
+        context.isFenceDevice = { outages.catalog.services[$0]?.isFenceDevice ?? false }
+        context.isPresent = outages.isPresent
         context.output = { surroundings.finding(.output, $0, $1) }
         return context
     }

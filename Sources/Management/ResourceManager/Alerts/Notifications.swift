@@ -50,7 +50,7 @@ struct Notifications: Sendable {
         let cluster = surroundings.cluster
         var effects: [ComponentEffect] = []
         switch input {
-        case .configured(let subscriptions): configure(subscriptions, in: surroundings)
+        case .configured(let subscriptions): configure(subscriptions)
         case .published(let event): observer?.observe(event, in: surroundings)
         case .reported(let report): observer?.observe(report, in: surroundings)
         case .delivered(let step, let sender): effects = apply(step, from: sender, in: surroundings)
@@ -70,9 +70,7 @@ struct Notifications: Sendable {
         return effects + arm(in: cluster)
     }
 
-    private mutating func configure(
-        _ subscriptions: [AlertSubscription], in surroundings: IncidentObserver.Surroundings
-    ) {
+    private mutating func configure(_ subscriptions: [AlertSubscription]) {
         var present: [String: Channel] = [:]
         for (alert, recipients) in Dictionary(grouping: subscriptions.reversed(), by: \.alert) {
             for (position, subscription) in recipients.enumerated() {
@@ -85,8 +83,7 @@ struct Notifications: Sendable {
         }
         channels = present
         if channels.isEmpty { (observer, steps, runs, timer) = (nil, [], [:], nil) }
-        if !channels.isEmpty, observer == nil { observer = IncidentObserver(surroundings) }
-        observer?.configurationChanged(in: surroundings.cluster)
+        if !channels.isEmpty, observer == nil { observer = IncidentObserver() }
     }
 
     // MARK: - Agreeing with the other members
@@ -173,7 +170,7 @@ struct Notifications: Sendable {
         let input = recipient.delivery(of: notice, timeout: subscription.timeout * 2 / 3)
         return cluster.settings.executor.invocation(
             ofCommand: ["__task", NodeTask.Kind.notify.rawValue], input: input, timeout: subscription.timeout)
-            ?? AgentInvocation(executables: [], timeout: subscription.timeout)
+            ?? AgentInvocation(executables: [], standardInput: Array(input.utf8), timeout: subscription.timeout)
     }
 
     private mutating func finish(_ run: AgentRunID, _ outcome: AgentOutcome, in cluster: ClusterView)

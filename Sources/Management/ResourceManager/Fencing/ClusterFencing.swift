@@ -278,7 +278,7 @@ struct ClusterFencing: Sendable {
             ]
         }
         let failed = ComponentEffect.publish(
-            .fencingFailed(target: target, action: action, reason: outcome.result.description))
+            .fencingFailed(target: target, action: action, result: outcome.result))
         if outcome.result == .spared { return [failed, .log(.info, "\(target) was not fenced: \(outcome.result)")] }
         let wait = fencer.backoff.wait(
             for: target, outcome.action, limit: cluster.options.fencingMaxAttempts, at: cluster.now)

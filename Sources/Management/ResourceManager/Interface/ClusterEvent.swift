@@ -1,4 +1,6 @@
 package import ClusterTypes
+package import Fencing
+package import Incidents
 package import JSONText
 
 /// An entry in the cluster's event timeline, such as a node joining or an action finishing. Each member publishes the
@@ -23,9 +25,8 @@ package struct ClusterEvent: Sendable, Equatable {
         case controllerChanged(node: String)
         case configurationChanged(version: String, user: String, client: String)
         /// This node has replaced its whole CIB with the copy from other nodes. No separate events are published for
-        /// the differences between the two copies. Instead, `active` lists the resources that are now running, such as
-        /// `web on n1` and `db promoted on n2`.
-        case configurationAdopted(version: String, active: [String])
+        /// the differences between the two copies.
+        case configurationAdopted(version: String)
         case transitionComputed(id: Int, actions: Int, summary: [String])
         case transitionFinished(id: Int)
         case transitionAborted(id: Int, reason: String)
@@ -40,8 +41,9 @@ package struct ClusterEvent: Sendable, Equatable {
         case fencingRequested(target: String, action: String, reason: String)
         case fencingStarted(target: String, action: String, device: String, by: String)
         case fencingSucceeded(target: String, action: String, by: String)
-        case fencingFailed(target: String, action: String, reason: String)
+        case fencingFailed(target: String, action: String, result: FencingOutcome.Result)
         case shutdownRequested(node: String)
+        case outage(OutageEvent)
     }
 
     package var time: WallTime
@@ -71,6 +73,15 @@ extension ClusterEvent {
         case number(Int)
         case flag(Bool)
         case list([String])
+
+        fileprivate init(_ json: JSON) {
+            switch json {
+            case .integer(let number): self = .number(Int(clamping: number))
+            case .bool(let flag): self = .flag(flag)
+            case .array(let items): self = .list(items.compactMap(\.string))
+            default: self = .text(json.string ?? "")
+            }
+        }
     }
 
     /// A named value of an event, as the event stream shows it.
@@ -109,6 +120,7 @@ extension ClusterEvent {
         case .fencingSucceeded: "fencing-succeeded"
         case .fencingFailed: "fencing-failed"
         case .shutdownRequested: "shutdown-requested"
+        case .outage(let event): event.step.rawValue
         }
     }
 
@@ -142,8 +154,8 @@ extension ClusterEvent {
         case .quorumChanged(let isQuorate): [Field("quorate", .flag(isQuorate))]
         case .configurationChanged(let version, let user, let client):
             [Field("version", .text(version)), Field("user", .text(user)), Field("client", .text(client))]
-        case .configurationAdopted(let version, let active):
-            [Field("version", .text(version)), Field("active", .list(active))]
+        case .configurationAdopted(let version): [Field("version", .text(version))]
+        case .outage(let event): event.members.map { Field($0.name, FieldValue($0.value)) }
         case .transitionComputed(let id, let actions, let summary):
             [Field("transition", .number(id)), Field("actions", .number(actions)), Field("summary", .list(summary))]
         case .transitionFinished(let id): [Field("transition", .number(id))]
@@ -159,8 +171,13 @@ extension ClusterEvent {
             ]
         case .resourceFailed(let resource, let node, let code):
             [Field("resource", .text(resource)), Field("node", .text(node)), Field("code", .number(code))]
-        case .fencingRequested(let target, let action, let reason), .fencingFailed(let target, let action, let reason):
+        case .fencingRequested(let target, let action, let reason):
             [Field("target", .text(target)), Field("action", .text(action)), Field("reason", .text(reason))]
+        case .fencingFailed(let target, let action, let result):
+            [
+                Field("target", .text(target)), Field("action", .text(action)),
+                Field("reason", .text(result.description)),
+            ]
         case .fencingStarted(let target, let action, let device, let peer):
             [
                 Field("target", .text(target)), Field("action", .text(action)), Field("device", .text(device)),

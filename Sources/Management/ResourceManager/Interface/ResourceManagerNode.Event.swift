@@ -139,6 +139,8 @@ extension ResourceManagerNode {
         case action(key: String)
         /// An incident may need a message, or a message another attempt.
         case notifications
+        /// Time may have decided whether a service is down.
+        case outages
         /// The next heartbeat to the other members is due.
         case heartbeat
         /// The grace period after Pacemaker stopped on another node is over, so that node no longer counts as running

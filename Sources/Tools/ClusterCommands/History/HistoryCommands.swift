@@ -1,4 +1,3 @@
-internal import Agents
 internal import CIB
 internal import ClusterClient
 internal import ClusterConfiguration
@@ -6,7 +5,6 @@ package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import Glibc
-internal import Incidents
 internal import JSONText
 internal import ToolReports
 internal import XMLTree
@@ -39,8 +37,8 @@ package let historyLevel = CommandLevel(
             "outages", ["downtime"], "Show resource outages and where the time went",
             usage: ["[RESOURCE …] [--since TIME] [--until TIME]"],
             details: """
-                An outage begins when the resource's node was last reachable, or when a monitor detected the failure. It
-                ends when the resource has started again.
+                An outage is a time in which a resource should run but does not. It begins when the resource's node was
+                last reachable, or when a monitor detected the failure. A group, clone or tag stands for its members.
                 """, options: periodOptions, words: [.resource], run: showOutages),
         Command("info", "Show the period covered by this node's history") { session, _ in
             let events = try SavedTimeline(root: session.root).events
@@ -94,41 +92,6 @@ package let historyLevel = CommandLevel(
 
 private let localAdvice = "The history commands always read the current records of the local node."
 private let periodAdvice = "Use --since and --until, for example: crm history events --since 2h"
-
-private func showOutages(_ session: Session, _ arguments: Arguments) throws {
-    let period = try Period(arguments)
-    var reader = OutageReader()
-    let events = try SavedTimeline(root: session.root).events.filter { $0.seconds <= period.end }
-    for event in events { reader.note(event) }
-    defer { noteDowntime(events, since: period.begin, session.console) }
-    // Omit ongoing outages of deleted resources. Without a running daemon, assume that all resources still exist.
-    let resources = try? session.connection().document().configuration.child("resources")
-    func isMissed(_ name: String) -> Bool {
-        resources.map { $0.firstDescendant(id: baseName(name)) != nil } ?? true
-    }
-    func isFenceDevice(_ name: String) -> Bool {
-        resources?.firstDescendant(id: baseName(name))?["class"] == "stonith"
-    }
-    let outages = reader.outages.filter { outage in
-        (outage.isOver || isMissed(outage.resource))
-            && (arguments.words.isEmpty ? !isFenceDevice(outage.resource) : arguments.words.contains(outage.resource))
-            && (!outage.isOver || outage.begin + outage.seconds >= period.begin)
-    }
-    if outages.isEmpty { return session.console.print("No outages recorded") }
-    let now = min(Double(time(nil)), period.end)
-    for outage in outages { session.console.printLines(String(outage.text(now: now).dropLast())) }
-}
-
-/// Prints a note if this node was down at any time since `begin`, because it recorded no events while it was down.
-private func noteDowntime(_ events: [TimelineEvent], since begin: Double, _ console: Console) {
-    let absences = zip(events, events.dropFirst()).filter { $1.name == "daemon-started" && $1.seconds >= begin }
-    guard let (last, start) = absences.last else { return }
-    let times = [last, start].map { TimeText.local.local(Int64($0.seconds)) }
-    console.note(
-        "this node was down from \(times[0]) to \(times[1])"
-            + (absences.count > 1 ? " (and \(absences.count - 1) more times before that)" : "")
-            + "; for outages in that period, check another node")
-}
 
 /// Prints one line per event, grouped by day.
 private func show(_ events: [TimelineEvent], _ console: Console) {

@@ -63,7 +63,8 @@ package struct StatusRequest {
         // Structured formats already have these as fields.
         if showsWarnings, let activity, !activity.isJoining(status.nodes) {
             obstacles =
-                activity.fencing.map(\.text) + obstacles + StatusWarnings(session).failureLines(status, activity)
+                outageWarnings(activity, programName: session.programName) + activity.fencing.map(\.text) + obstacles
+                + StatusWarnings(session).failureLines(status, activity)
         }
         let form: ToolOutput.Form =
             switch format {
@@ -150,7 +151,8 @@ package struct StatusRequest {
         if let activity {
             members.append(.init("settled", .bool(activity.isSettled)))
             members.append(.init("activity", .string(activity.progressText)))
-            members.append(.init("down", .array(status.downServices.map(JSON.string))))
+            members.append(.init("down", .array(activity.services(.down).map(JSON.string))))
+            members.append(.init("maybe_down", .array(activity.services(.unknown).map(JSON.string))))
             let output = activity.findings(.output).filter { node, id, _ in
                 status.failures.contains { $0.node == node && baseName($0.name.resource) == id }
             }.map { JSON.object(["resource": .string($1), "node": .string($0), "text": .string($2)]) }

@@ -13,7 +13,8 @@ const serviceLimit = 3;
 function outage({ resource, ids }) {
   const [{ status }, failures] = [known, failuresOf(ids)];
   const subject = ids.find((id) => failuresOf([id]).length) ?? ids[0];
-  const state = resource.promotable && resource.active ? "has no promoted instance" : "is not running on any node";
+  const state = status.maybe_down?.includes(subject) ? "is not known to run on any node that this one can reach"
+    : resource.promotable && resource.active ? "has no promoted instance" : "is not running on any node";
   // These are separate elements, so that a countdown in a warning does not replace a button during a click.
   return [
     (failures.length ? failures : [`${subject} ${state}`]).map((line) => make("p", {}, line)),
@@ -27,9 +28,10 @@ function outage({ resource, ids }) {
 on("status", () => {
   const services = downServices();
   const names = services.flatMap((service) => service.ids);
+  const verb = !known.status.down?.length ? "may be" : names.length === 1 ? "is" : "are";
   $("down").hidden = !services.length;
   fill($("down"),
-    make("strong", {}, names.length > 4 ? `${names.length} resources are down` : `${enumerate(names)} ${names.length === 1 ? "is" : "are"} down`),
+    make("strong", {}, `${names.length > 4 ? `${names.length} resources` : enumerate(names)} ${verb} down`),
     services.slice(0, serviceLimit).map(outage),
     services.length > serviceLimit && make("details", {}, make("summary", {}, `${services.length - serviceLimit} more`), services.slice(serviceLimit).map(outage)));
 });

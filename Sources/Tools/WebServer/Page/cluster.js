@@ -44,10 +44,7 @@ let down = new Set();
 
 // This module is loaded before those that use it, so this is the first listener.
 on("status", (status) => {
-  // A resource also stops briefly when it is moved or restarted on request. That is no reason for an alarm.
-  const isEmergency = status.settled || !status.quorate || status.nodes.some((node) => node.state === "unclean");
-  const failed = new Set(status.failures.map(failedID));
-  down = new Set((status.down ?? []).filter((id) => isEmergency || down.has(id) || failed.has(id)));
+  down = new Set([...status.down ?? [], ...status.maybe_down ?? []]);
 });
 
 export const isDown = (id) => down.has(id);

@@ -105,17 +105,16 @@ on("messaging", (messaging) => {
     rows.length > 0 && table(["Node", "Link", "State"], rows));
 });
 
-on("outages status", () => {
+on("outages", () => {
   if (!known.outages) return;
   $("past").parentNode.hidden = false;
   const open = new Set([...$("past").querySelectorAll("details[open]")].map((details) => details.dataset.id));
-  const devices = new Set(primitives().filter(isDevice).map((resource) => resource.id));
-  // A resource is stopped before it is deleted, so its last outage never ends.
-  const existing = new Set(primitives().map(configuredID));
-  const outages = known.outages.filter((outage) => !devices.has(outage.resource) && (outage.over || existing.has(configuredID({ id: outage.resource }))));
+  const { outages } = known;
   fill($("past"), outages.length ? outages.map((outage) => {
     const id = `${outage.resource} ${outage.begin}`;
-    const length = outage.over ? `was down for ${duration(outage.seconds)}` : "is down";
+    const time = outage.certainty === "exact" ? duration(outage.seconds) : "an unknown time";
+    const length = outage.certainty === "unconfirmed" ? (outage.over ? "may have been down" : "may be down")
+      : outage.over ? `was down for ${time}` : "is down";
     return make("details", { class: "outage", "data-id": id, open: open.has(id) },
       make("summary", { "data-key": id }, make("time", {}, moment(outage.begin)), ` ${outage.resource} ${length} because ${outage.reason}`),
       make("div", { class: "bar", "aria-hidden": "true" }, outage.spans.map((span) => {

@@ -3,16 +3,19 @@ import Incidents
 import JSONText
 import Testing
 
-/// Drives a tracker as a node does, and collects its messages. `db` is unrelated to the other resources.
+/// Drives a recorder and a tracker as a node does, and collects the messages. `db` is unrelated to the other resources.
 private final class Timeline {
     var tracker = IncidentTracker()
     var context = IncidentContext(now: 0, clock: CivilClock(now: WallTime(seconds: 1_000_000)))
     var notices: [Notice] = []
+    var losesEvents = false
     var subjects: [String] { notices.map(\.subject) }
+    private var readings: [String: ServiceReading] = [:]
 
-    init(_ places: String...) {
+    init(_ places: (resource: String, node: String)...) {
         context.family = { $0 == "db" ? 1 : 0 }
-        tracker.resume(with: places, at: 0)
+        context.demand = { [unowned self] in readings[$0]?.demand }
+        for (resource, node) in places { finish("start", resource, on: node) }
     }
 
     func wait(_ seconds: Double) {
@@ -25,24 +28,35 @@ private final class Timeline {
         }
     }
 
+    func change(_ resource: String, _ edit: (inout ServiceReading) -> Void) {
+        edit(&readings[resource, default: ServiceReading()])
+        let moment = OutageRecorder.Moment(now: context.now, wallTime: 1_000_000 + context.now)
+        let event = context.outages.observe(resource, readings[resource], at: moment)
+        if let event, !losesEvents { tracker.note(event, in: context) }
+    }
+
     func finish(_ action: String, _ resource: String, on node: String) {
-        let fields = JSON.object([
-            "operation": .string("\(resource)_\(action)_0"), "resource": .string(resource), "node": .string(node),
-            "code": .integer(0),
-        ])
-        tracker.note("action-finished", fields, in: context)
+        if action == "start" { context.outages.startBegan(of: resource, at: context.now) }
+        change(resource) { $0.states[node] = action == "start" ? .started : .stopped }
     }
 
     func fail(_ resource: String, on node: String = "n1", in operation: String = "monitor") {
+        change(resource) { $0.states[node] = .failed }
+        if losesEvents { return }
         tracker.add(Failure(.resourceFailed(resource, operation: operation), on: node, reason: "gone"), in: context)
     }
 
-    func lose(_ node: String) { tracker.note("node-lost", .object(["node": .string(node)]), in: context) }
+    func lose(_ node: String) {
+        context.outages.nodeLost(node, lastSeen: context.now, evidence: nil)
+        tracker.add(Failure(.nodeLost, on: node), in: context)
+        for resource in readings.keys.sorted() { change(resource) { $0.states[node] = nil } }
+        context.outages.forgetLosses()
+    }
 }
 
 @Suite struct IncidentTrackerTests {
     @Test func failureInAGroupGivesOneMessageWithReasonPlaceAndDowntime() throws {
-        let timeline = Timeline("web on n1", "vip on n1")
+        let timeline = Timeline(("web", "n1"), ("vip", "n1"))
         timeline.context.output = { _, _ in "out of memory" }
         timeline.fail("web")
         timeline.finish("stop", "vip", on: "n1")
@@ -60,7 +74,7 @@ private final class Timeline {
     }
 
     @Test func plannedStopNeitherCausesNorProlongsAnIncident() {
-        let timeline = Timeline("web on n1", "db on n1")
+        let timeline = Timeline(("web", "n1"), ("db", "n1"))
         timeline.finish("stop", "web", on: "n1")
         timeline.finish("start", "web", on: "n2")
         timeline.wait(60)
@@ -74,7 +88,7 @@ private final class Timeline {
     }
 
     @Test func lastingOutageIsReportedTwiceAndHidesNoOtherIncident() {
-        let timeline = Timeline("web on n1", "db on n1")
+        let timeline = Timeline(("web", "n1"), ("db", "n1"))
         timeline.fail("web")
         for _ in 0..<5 {
             timeline.wait(20)
@@ -88,14 +102,52 @@ private final class Timeline {
         timeline.wait(60)
         #expect(
             timeline.subjects == [
-                "web failed on n1; web is DOWN", "db failed on n1; recovered after 1.00 s",
+                "web failed on n1; web is DOWN", "db failed on n1; recovered after 1.00 s; web is still DOWN",
                 "web failed on n1; recovered after 2 min 0 s",
             ])
         #expect(timeline.notices.map { $0.json["incident"]?.string } == ["0", "1", "0"])
     }
 
+    @Test func lastingOutageHidesNoneInItsGroup() {
+        let timeline = Timeline(("web", "n1"), ("vip", "n1"))
+        timeline.fail("web")
+        timeline.wait(60)
+        timeline.fail("vip")
+        timeline.wait(60)
+        #expect(timeline.subjects.last == "vip failed on n1; vip is DOWN; web is still DOWN")
+    }
+
+    @Test func memberWhoseTimerIsBehindAcceptsTheProposalOfAnother() {
+        let timeline = Timeline(("web", "n1"))
+        timeline.finish("stop", "web", on: "n1")
+        timeline.wait(29)
+        let report = IncidentReport(subject: "resource web", state: .down)
+        #expect(timeline.tracker.accept(report, id: "other", in: timeline.context) != nil)
+        timeline.wait(60)
+        #expect(timeline.subjects.isEmpty)
+    }
+
+    @Test func lostEventsDoNotPreventTheMessages() {
+        let timeline = Timeline(("web", "n1"))
+        timeline.losesEvents = true
+        timeline.fail("web")
+        timeline.wait(40)
+        timeline.finish("start", "web", on: "n1")
+        timeline.wait(10)
+        #expect(timeline.notices.map { $0.json["state"]?.string } == ["down", "over"])
+        #expect(timeline.subjects.last?.hasSuffix("recovered after an unknown time") == true)
+    }
+
+    @Test func unmanagedServiceOfALostNodeIsNotCalledUninterrupted() {
+        let timeline = Timeline(("web", "n1"))
+        timeline.change("web") { $0.demand = .unmanaged }
+        timeline.lose("n1")
+        timeline.wait(10)
+        #expect(timeline.subjects == ["n1 was lost; web is unmanaged and may be down"])
+    }
+
     @Test func crashLoopIsSummarized() {
-        let timeline = Timeline("web on n1")
+        let timeline = Timeline(("web", "n1"))
         for _ in 0..<100 {
             timeline.fail("web")
             timeline.wait(1)
@@ -108,7 +160,7 @@ private final class Timeline {
     }
 
     @Test func longOutagesInALoopAreSummarizedToo() {
-        let timeline = Timeline("web on n1")
+        let timeline = Timeline(("web", "n1"))
         for _ in 0..<20 {
             timeline.fail("web")
             timeline.wait(40)
@@ -121,22 +173,21 @@ private final class Timeline {
     }
 
     @Test func lostNodeIsAnIncidentWithoutAnOutageAndItsLateFencingIsNone() {
-        let timeline = Timeline("web on n1", "web on n2")
+        let timeline = Timeline(("web", "n1"), ("web", "n2"))
         timeline.lose("n2")
         timeline.wait(60)
-        let fencing = JSON.object(["target": .string("n2"), "action": .string("reboot")])
-        timeline.tracker.note("fencing-succeeded", fencing, in: timeline.context)
+        timeline.tracker.add(Failure(.nodeFenced, on: "n2"), in: timeline.context)
         timeline.wait(60)
         #expect(timeline.subjects == ["n2 was lost; no service was interrupted"])
     }
 
     @Test func partialRecoveryIsReportedAndDisablingTheRestEndsTheIncident() {
-        let timeline = Timeline("web on n1", "db on n1")
+        let timeline = Timeline(("web", "n1"), ("db", "n1"))
         timeline.lose("n1")
         timeline.wait(40)
         timeline.finish("start", "db", on: "n2")
         timeline.wait(40)
-        timeline.context.isWanted = { $0 != "web" }
+        timeline.change("web") { $0.demand = .disabled }
         timeline.wait(40)
         #expect(
             timeline.subjects == [
@@ -145,7 +196,7 @@ private final class Timeline {
     }
 
     @Test func deadLinkIncludesWhatWasStoppedBeforeTheAddress() {
-        let timeline = Timeline("web on n1", "vip on n1")
+        let timeline = Timeline(("web", "n1"), ("vip", "n1"))
         timeline.finish("stop", "web", on: "n1")
         timeline.wait(1)
         timeline.tracker.add(Failure(.linkDown(address: "vip"), on: "n1"), in: timeline.context)

@@ -33,15 +33,6 @@ import XMLTree
         #expect(cluster.nodes[0].active == ["web"])
     }
 
-    @Test func rejoiningNodeEmitsAnEventListingTheRunningResources() throws {
-        let cluster = try pairWithWeb()
-        cluster.crash(2)
-        cluster.start(2)
-        cluster.run(.seconds(3))
-        let adoptions = cluster.nodes[1].events.filter { $0.name == "configuration-adopted" }
-        #expect(adoptions.last?.fields.last?.value == .list(["web on n1"]))
-    }
-
     @Test func nonDCNodeSeesTheProgressOfTheTransition() throws {
         let cluster = try pairWithWeb()
         var steps: Set<Int> = []

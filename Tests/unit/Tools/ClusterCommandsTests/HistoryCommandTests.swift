@@ -14,102 +14,57 @@ import XMLTree
 @testable import Incidents
 
 @Suite struct HistoryCommandTests {
-    /// What a node's timeline says, each line with its time in seconds after 1,000.
-    private func outages(_ lines: [(Double, String)]) throws -> [Outage] {
-        var reader = OutageReader()
-        for (seconds, text) in lines {
-            let line = "{\"time\":\(1000 + seconds),\"event\":" + text + "}"
-            reader.note(try TimelineEvent(line: Array(line.utf8)))
-        }
-        return reader.outages
+    /// Reads the lines of a timeline, each without its time.
+    private func outages(_ lines: String...) throws -> [String] {
+        var history = OutageHistory()
+        for text in lines { history.note(try TimelineEvent(line: Array(#"{"time":1000,"event":\#(text)}"#.utf8))) }
+        return history.outages.map { String($0.text(now: 1030).split(separator: ": ", maxSplits: 1)[1]) }
     }
 
-    private func action(_ kind: String, _ operation: String, _ node: String, code: Int = 0) -> String {
-        let resource = operation.split(separator: "_")[0]
-        return "\"action-\(kind)\",\"operation\":\"\(operation)\",\"resource\":\"\(resource)\",\"node\":\"\(node)\""
-            + (kind == "finished" ? ",\"code\":\(code)" : "")
+    private func outage(_ step: String, begin: Int = 1000, certainty: String = "exact", _ rest: String = "") -> String {
+        #""outage-\#(step)","resource":"web","cause":"node-lost","node":"n1","certainty":"\#(certainty)","#
+            + #""begin_ms":\#(begin)000\#(rest)"#
     }
 
-    @Test func outageAfterNodeLossStartsWhenTheNodeWasLastReachable() throws {
-        let found = try outages([
-            (0, action("finished", "web_start_0", "n1")),
-            (10, "\"ring-formed\",\"interruption_ms\":1000"),
-            (10, #""node-lost","node":"n1","evidence":"its daemon is not running""#),
-            (10.5, "\"fencing-succeeded\",\"target\":\"n1\",\"action\":\"reboot\""),
-            (10.75, action("started", "web_start_0", "n2")),
-            (11, action("finished", "web_start_0", "n2")),
-        ])
-        let outage = try #require(found.first)
-        #expect(found.count == 1 && outage.isOver && outage.begin == 1009 && outage.seconds == 2)
-        #expect(outage.cause == .nodeLost("n1"))
-        #expect(outage.spans.map(\.milestone) == [.noticed, .fenced("n1"), .startBegan, .runs(on: "n2")])
-        #expect(outage.spans.map(\.seconds) == [1, 0.5, 0.25, 0.25])
-        let text = outage.text(now: 2000)
-        #expect(text.contains("web was down for 2.00 s, because n1 was lost\n"))
-        #expect(text.contains("until the failure was detected: its daemon is not running\n"))
-        #expect(text.contains("      0.50 s  until n1 was fenced\n"))
+    private let phases = #","evidence":"it is off","phases":["notice:1000","fence:500:n1","decide:250","start:250:n2"]"#
+
+    @Test func outageIsShownWithItsPhasesEvenIfItsFirstLineIsLost() throws {
+        let expected = """
+            web was down for 2.00 s, because n1 was lost
+                  1.00 s  until the failure was detected: it is off
+                  0.50 s  until n1 was fenced
+                  0.25 s  until the start operation began
+                  0.25 s  until it was running on n2
+
+            """
+        #expect(try outages(outage("began"), outage("ended", phases)) == [expected])
+        #expect(try outages(outage("ended", phases)) == [expected])
     }
 
-    @Test func waitingForQuorumIsReportedAsSeparateOutagePhase() throws {
-        let found = try outages([
-            (0, action("finished", "web_start_0", "n1")), (10, #""quorum-changed","quorate":false"#),
-            (10, #""node-lost","node":"n1""#), (70, #""quorum-changed","quorate":true"#),
-        ])
-        #expect(found.first?.spans.last == .init(milestone: .quorate, seconds: 60))
+    @Test func outageWhoseEndWasNotRecordedHasAnUnknownLength() throws {
+        let unknown = "web was down for an unknown time, because n1 was lost\n"
+        #expect(try outages(outage("began"), #""daemon-started""#) == [unknown])
+        #expect(
+            try outages(outage("began"), outage("began", begin: 1020)) == [
+                unknown, "web was down from then until now (10.00 s), because n1 was lost\n",
+            ])
+        #expect(
+            try outages(outage("began"), outage("changed", certainty: "unconfirmed")) == [
+                "web may have been down from then until now, because n1 was lost\n"
+            ])
     }
 
-    @Test func outageOfPlannedMoveStartsWhenTheStopBegins() throws {
-        let found = try outages([
-            (0, action("finished", "web_start_0", "n1")), (5, action("started", "web_stop_0", "n1")),
-            (5.5, action("finished", "web_stop_0", "n1")), (5.5, action("started", "web_start_0", "n2")),
-            (6, action("finished", "web_start_0", "n2")),
-        ])
-        #expect(found.map(\.seconds) == [1] && found.first?.cause == .stopped(on: "n1"))
+    @Test func damagedOutageLinesAreSkipped() throws {
+        #expect(try outages(outage("began", begin: 9_000_000_000_000), outage("began", certainty: "x")).isEmpty)
+        #expect(try outages(outage("ended", #","phases":["start:18446744073709551615","x",""]"#)).count == 1)
     }
 
-    @Test func liveMigrationIsNotAnOutage() throws {
-        let found = try outages([
-            (0, action("finished", "vm_start_0", "n1")), (5, action("finished", "vm_migrate_to_0", "n1")),
-            (6, action("finished", "vm_migrate_from_0", "n2")), (7, action("finished", "vm_stop_0", "n1")),
-        ])
-        #expect(found.isEmpty)
-    }
-
-    @Test func cloneOutageStartsWhenTheLastInstanceFails() throws {
-        let found = try outages([
-            (0, action("finished", "web_start_0", "n1")), (1, action("finished", "web_start_0", "n2")),
-            (5, "\"resource-failed\",\"resource\":\"web\",\"node\":\"n1\",\"code\":7"),
-            (6, "\"resource-failed\",\"resource\":\"web\",\"node\":\"n2\",\"code\":7"),
-            (7, action("finished", "web_start_0", "n1")),
-        ])
-        #expect(found.map(\.seconds) == [1] && found.first?.cause == .failed(on: "n2"))
-    }
-
-    @Test func promotableCloneOutageLastsUntilAnotherInstanceIsPromoted() throws {
-        let found = try outages([
-            (0, action("finished", "db_start_0", "n1")), (0, action("finished", "db_start_0", "n2")),
-            (1, action("finished", "db_promote_0", "n1")), (10, "\"node-lost\",\"node\":\"n1\""),
-            (12, action("finished", "db_promote_0", "n2")),
-        ])
-        #expect(found.map(\.seconds) == [2] && found.first?.spans.last?.milestone == .runs(on: "n2"))
-    }
-
-    @Test func outageThatSpansLocalDaemonRestartIsNotReported() throws {
-        let found = try outages([
-            (0, action("finished", "web_start_0", "n1")), (5, "\"node-lost\",\"node\":\"n1\""),
-            (6, "\"daemon-started\",\"node\":\"n2\""), (700, action("finished", "web_start_0", "n2")),
-        ])
-        #expect(found.isEmpty)
-    }
-
-    @Test func rejoinedNodeTracksOutagesOfResourcesThatWereAlreadyRunning() throws {
-        let found = try outages([
-            (0, "\"daemon-started\",\"node\":\"n2\""),
-            (1, "\"configuration-adopted\",\"active\":[\"web on n1\",\"db promoted on n1\",\"db on n2\"]"),
-            (10, "\"node-lost\",\"node\":\"n1\""), (12, action("finished", "web_start_0", "n2")),
-            (13, action("finished", "db_promote_0", "n2")),
-        ])
-        #expect(Set(found.map(\.resource)) == ["web", "db"] && Set(found.map(\.seconds)) == [2, 3])
+    @Test func groupsClonesAndTagsStandForTheirMembers() throws {
+        let primitives = ["a", "b", "c"].map { "primitive \($0) ocf:heartbeat:Dummy" }
+        let configuration = try TestCluster(primitives + ["group g a b", "clone all g", "tag t c g"]).stored
+            .configuration
+        let subjects = ["a", "g", "all", "t", "typo"].map { outageSubjects(of: $0, in: configuration).sorted() }
+        #expect(subjects == [["a"], ["a", "b"], ["a", "b"], ["a", "b", "c"], []])
     }
 
     @Test func configurationDiffShowsOnlyTheChangedPartsOfEachObject() throws {

@@ -187,18 +187,6 @@ import XMLTree
             ])
     }
 
-    @Test func serviceIsDownIfItIsMeantToRunAndWorksNowhere() throws {
-        func down(_ history: String...) throws -> [String] {
-            status(try StatusFixture.document(second: Self.up, history: history.joined())).downServices
-        }
-        #expect(try down(StatusFixture.running).isEmpty)
-        #expect(try down() == ["vip", "web", "d", "s"])
-        let started = ["vip": "IPaddr2", "d": "Dummy", "s": "Stateful"].map {
-            StatusFixture.history($0.key, $0.value, "start 0 0 0 5 0")
-        }
-        #expect(try down(started.joined(), StatusFixture.history("web", "apache", "start 0 1 0 7 0")) == ["web", "m"])
-    }
-
     @Test func longLinesWrapAtWordBoundariesIgnoringColorCodes() {
         #expect(wrapped("  * aaa bbb ccc ddd", to: 15) == "  * aaa bbb ccc\n      ddd")
         #expect(wrapped("  * \u{1b}[31maaa\u{1b}[0m bbb ccc", to: 15) == "  * \u{1b}[31maaa\u{1b}[0m bbb ccc")

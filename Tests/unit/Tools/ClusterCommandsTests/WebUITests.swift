@@ -1,8 +1,9 @@
+import APIMessages
 import CIB
 import ClusterTypes
 import Foundation
-import Incidents
 import JSONText
+import Scheduler
 import Testing
 import ToolReports
 import XMLTree
@@ -11,6 +12,7 @@ import XMLTree
 @testable import ClusterSession
 @testable import ClusterShell
 @testable import CommandLineSupport
+@testable import Incidents
 @testable import WebConsole
 
 @Suite struct WebUITests {
@@ -48,6 +50,25 @@ import XMLTree
                 # EOF
 
                 """)
+    }
+
+    @Test func metricsOmitDeletedResourcesAndWhatIsUnknown() throws {
+        let cib = try TestCluster(["web", "db"].map { "primitive \($0) ocf:pacemaker:Dummy" }).stored.root
+        var activity = NodeStatus(node: NamedNode(id: NodeID(1), name: "n1"), phase: .member)
+        activity.outages = ["web": .down, "db": .unknown]
+        let outages = [("web", Outage.Certainty.exact), ("db", .partial), ("deleted", .exact)].map { id, certainty in
+            let spans = [Outage.Span(milestone: .runs(on: "n1"), seconds: 2)]
+            return Outage(resource: id, cause: .notStarted, begin: 0, certainty: certainty, spans: spans, isOver: true)
+        }
+        let lines = ClusterMetrics(
+            status: readClusterStatus(SchedulerInput(cib: cib, now: WallTime(seconds: 0))), messaging: .null,
+            outages: outages, constraints: [], fencing: [], activity: activity
+        ).text.split(separator: "\n")
+        #expect(
+            lines.filter { $0.hasPrefix("lockstep_resource_down") || $0.hasPrefix("lockstep_recovery_seconds_count") }
+                == [
+                    #"lockstep_resource_down{resource="web"} 1"#, #"lockstep_recovery_seconds_count{resource="web"} 1"#,
+                ])
     }
 
     @Test func webUIButtonsCanRunOnlyPredefinedCommands() throws {
@@ -102,9 +123,10 @@ import XMLTree
     @Test func timelineIsReadIncrementallyAcrossLogRotation() throws {
         try withDirectory { directory in
             let path = directory + "/timeline"
-            func write(_ text: String, _ seconds: Int, to path: String) throws {
+            func write(_ step: String, _ begin: Int, to path: String) throws {
                 let line =
-                    "{\"time\":\(seconds),\"event\":\"action-finished\",\"operation\":\"web_\(text)\",\"resource\":\"web\",\"node\":\"n1\",\"code\":0}\n"
+                    #"{"time":9,"event":"outage-\#(step)","resource":"web","cause":"unobserved","certainty":"exact","#
+                    + #""begin_ms":\#(begin)000}\#n"#
                 if !FileManager.default.fileExists(atPath: path) { try Data().write(to: URL(filePath: path)) }
                 let file = try #require(FileHandle(forWritingAtPath: path))
                 try file.seekToEnd()
@@ -113,16 +135,17 @@ import XMLTree
             }
             let timeline = TimelineFollower(path: path)
             #expect(timeline.outages().isEmpty)
-            try write("start_0", 1, to: path)
-            try write("stop_0", 2, to: path)
+            try write("began", 2, to: path)
             #expect(timeline.outages().map(\.isOver) == [false])
-            try write("start_0", 5, to: path)
+            #expect(timeline.outages { _ in false }.map(\.certainty) == [.partial])
+            try write("ended", 2, to: path)
             try FileManager.default.moveItem(atPath: path, toPath: path + ".old")
-            try write("stop_0", 7, to: path)
+            try write("began", 7, to: path)
             #expect(timeline.outages().map(\.isOver) == [true, false])
-            try write("start_0", 9, to: path)
-            #expect(timeline.outages().map(\.seconds) == [3, 2])
-            #expect(TimelineFollower(path: path).outages().map(\.seconds) == [3, 2])
+            try FileManager.default.removeItem(atPath: path + ".old")
+            try FileManager.default.moveItem(atPath: path, toPath: path + ".old")
+            try write("ended", 7, to: path)
+            #expect(timeline.outages().map(\.begin) == [7])
         }
     }
 }

@@ -1,0 +1,274 @@
+/// Defines an outage: a service should run, and works on no node that this one can reach.
+///
+/// Only `observe` begins and ends outages, and it decides from the present state. The other methods pass on events,
+/// which supply the cause and the phases. If one of them is lost, an outage is described less well, but is not missed.
+///
+/// Invariant: a service that has an ongoing outage has no nodes. Times are seconds on a monotonic clock.
+package struct OutageRecorder: Sendable {
+    /// The state of the cluster in which services are observed.
+    package struct Moment {
+        package var now: Double
+        /// Seconds since the epoch. It dates an outage, and is never compared with anything.
+        package var wallTime: Double
+        /// Whether no other partition may be running services.
+        package var isQuorate = true
+        /// Whether the DC has nothing left to do.
+        package var isIdle = false
+        /// Whether a node's results are current, or will be soon.
+        package var isReachable: (_ node: String) -> Bool = { _ in true }
+
+        package init(now: Double, wallTime: Double) { (self.now, self.wallTime) = (now, wallTime) }
+    }
+
+    /// An outage that is not over.
+    package struct Ongoing: Sendable {
+        package fileprivate(set) var outage: Outage
+        let start: Double
+        /// Since when the service has been known to be down, or `nil` if it may be running out of this node's sight.
+        fileprivate var knownSince: Double?
+        /// `false` while the cluster is moving or starting the service as planned.
+        package fileprivate(set) var isAlarming = false
+        /// The certainty in the last event, or `nil` before the first.
+        fileprivate var published: Outage.Certainty?
+        fileprivate var wasKnown = false
+        /// Whether a start, a failure or fencing has proved that the service did not simply keep running.
+        fileprivate var isProved = false
+        /// Whether nodes have joined that may have run the service in the meantime.
+        fileprivate var hasGap = false
+
+        package var isKnown: Bool { knownSince != nil }
+
+        /// The outage so far, without a phase for the time since the last milestone.
+        func snapshot(at now: Double) -> Outage {
+            var outage = outage
+            outage.confirmedSeconds += now - (knownSince ?? now)
+            outage.certainty = !isKnown ? (wasKnown ? .partial : .unconfirmed) : hasGap ? .partial : .exact
+            return outage
+        }
+    }
+
+    private enum Past: Equatable {
+        case unobserved
+        case running
+        /// It was not meant to run. If it was disabled while it ran, the values say where and when it stopped.
+        case unwanted(node: String? = nil, since: Double = 0)
+    }
+
+    private struct Service {
+        var past: Past
+        var nodes: [String] = []
+        var needsPromotion = false
+        /// When the latest stop or demotion was requested.
+        var stopBegan: Double?
+        /// Whether a start was requested since the service was last seen running.
+        var isStarting = false
+        var awaitsProbeSince: Double?
+    }
+
+    /// How long a probe may take before the state counts as unknown.
+    private static let probeTime = 30.0
+    /// If the DC is still idle after this time, no probe will come.
+    private static let schedulingTime = 2.0
+    /// After this time, even a planned start or move is a reason for an alarm.
+    private static let plannedTime = 300.0
+    /// `crm resource restart` disables a resource and enables it again. Within this time, that counts as an outage.
+    private static let restartTime = 60.0
+
+    package private(set) var ongoing: [String: Ongoing] = [:]
+    /// The services whose state can change merely because time passes, or because the DC becomes idle.
+    package private(set) var undecided: Set<String> = []
+    private var services: [String: Service] = [:]
+    private var losses: [String: (lastSeen: Double, evidence: String?)] = [:]
+    private var fenced: Set<String> = []
+
+    package init() {}
+
+    /// Returns the nodes on which a service works.
+    package func nodes(of service: String) -> [String] { services[service]?.nodes ?? [] }
+
+    package func services(on node: String) -> [String] {
+        services.filter { $0.value.nodes.contains(node) }.keys.sorted()
+    }
+
+    // MARK: - The present state
+
+    /// Takes a service's state, which is `nil` if it has been deleted. Repeating a call is harmless.
+    package mutating func observe(_ id: String, _ reading: ServiceReading?, at moment: Moment) -> OutageEvent? {
+        undecided.remove(id)
+        guard let reading else {
+            services[id] = nil
+            return end(id, .deleted, at: moment.now)
+        }
+        var service = services[id] ?? Service(past: .unobserved)
+        defer { services[id] = service }
+        if case let nodes = reading.nodes, let node = nodes.first {
+            let stopBegan = nodes == service.nodes ? service.stopBegan : nil
+            service = Service(
+                past: .running, nodes: nodes, needsPromotion: reading.needsPromotion, stopBegan: stopBegan)
+            return end(id, .runs(on: node), at: moment.now)
+        }
+        // A promotion that has just been asked for interrupts nothing.
+        if service.past == .running, service.needsPromotion != reading.needsPromotion, reading.needsPromotion {
+            service = Service(past: .unwanted())
+        }
+        let unprobed = service.nodes.filter {
+            losses[$0] == nil && moment.isReachable($0) && reading.states[$0, default: .unprobed] == .unprobed
+        }
+        guard reading.demand == .run else {
+            if service.past == .running, reading.demand == .disabled {
+                service = Service(past: .unwanted(node: service.nodes.first, since: service.stopBegan ?? moment.now))
+            } else if service.past == .running, !unprobed.isEmpty {
+                service.nodes = unprobed
+            } else if service.past == .running || service.past == .unobserved || ongoing[id] != nil {
+                service = Service(past: .unwanted())
+            }
+            return end(id, reading.demand == .disabled ? .disabled : .unmanaged, at: moment.now)
+        }
+
+        let hasFailed = reading.states.values.contains(.failed)
+        let isProved = service.isStarting || hasFailed || reading.states.values.contains(.starting)
+        let isOutOfSight = ongoing[id].map { !$0.isKnown } ?? (service.past == .unobserved)
+        let awaitsProbe = !isProved && (!unprobed.isEmpty || isOutOfSight && !reading.isProbedEverywhere)
+        service.awaitsProbeSince = awaitsProbe && moment.isQuorate ? service.awaitsProbeSince ?? moment.now : nil
+        var isKnown = moment.isQuorate
+        if let since = service.awaitsProbeSince, !moment.isIdle || moment.now - since < Self.schedulingTime {
+            undecided.insert(id)
+            isKnown = false
+            if ongoing[id] == nil, moment.now - since < Self.probeTime {
+                service.nodes = unprobed
+                return nil
+            }
+        }
+
+        var current = ongoing[id] ?? begin(id, service, reading, at: moment)
+        service = Service(past: .unobserved, isStarting: service.isStarting, awaitsProbeSince: service.awaitsProbeSince)
+        if isKnown != current.isKnown {
+            current.outage.confirmedSeconds += moment.now - (current.knownSince ?? moment.now)
+            current.knownSince = isKnown ? moment.now : nil
+        }
+        current.wasKnown = current.wasKnown || isKnown
+        current.isProved = current.isProved || isProved
+        let age = moment.now - current.start
+        let isAlarming =
+            switch current.outage.cause {
+            case .nodeLost, .failed: true
+            // Every node that boots is without quorum for a moment.
+            case .unobserved: isKnown || age >= Self.probeTime
+            case .stopped, .notStarted: hasFailed || moment.isIdle || !isKnown || age >= Self.plannedTime
+            }
+        current.isAlarming = current.isAlarming || isAlarming
+        if !current.isAlarming { undecided.insert(id) }
+        defer { ongoing[id] = current }
+
+        // An ordinary first start is not worth recording.
+        let outage = current.snapshot(at: moment.now)
+        guard current.isAlarming || ![.notStarted, .unobserved].contains(outage.cause),
+            outage.certainty != current.published
+        else { return nil }
+        defer { current.published = outage.certainty }
+        return OutageEvent(current.published == nil ? .began : .changed, outage)
+    }
+
+    private func begin(_ id: String, _ service: Service, _ reading: ServiceReading, at moment: Moment) -> Ongoing {
+        var (cause, start, evidence) = (Outage.Cause.notStarted, moment.now, String?.none)
+        switch service.past {
+        case .unobserved: (cause, start) = (.unobserved, service.awaitsProbeSince ?? start)
+        case .unwanted(let node?, let since) where start - since < Self.restartTime:
+            (cause, start) = (.stopped(on: node), since)
+        case .unwanted: break
+        case .running:
+            let node = service.nodes.first { losses[$0] != nil } ?? service.nodes.first ?? ""
+            if losses[node] != nil || !moment.isReachable(node) {
+                (cause, start, evidence) = (.nodeLost(node), losses[node]?.lastSeen ?? start, losses[node]?.evidence)
+            } else if [.stopped, .demoted].contains(reading.states[node]) || service.stopBegan != nil {
+                (cause, start) = (.stopped(on: node), service.stopBegan ?? start)
+            } else if reading.states[node, default: .unprobed] == .unprobed {
+                (cause, start) = (.unobserved, service.awaitsProbeSince ?? start)
+            } else {
+                cause = .failed(on: node)
+            }
+        }
+        var outage = Outage(resource: id, cause: cause, begin: moment.wallTime - (moment.now - start))
+        (outage.evidence, outage.isFenceDevice) = (evidence, reading.isFenceDevice)
+        var new = Ongoing(outage: outage, start: start, hasGap: cause == .unobserved)
+        switch cause {
+        case .nodeLost(let node):
+            new.outage.reach(.noticed, after: moment.now - start)
+            new.isProved = fenced.contains(node)
+            if new.isProved { new.outage.reach(.fenced(node), after: moment.now - start) }
+        case .failed, .stopped: new.isProved = true
+        case .notStarted, .unobserved: break
+        }
+        return new
+    }
+
+    private mutating func end(_ id: String, _ milestone: Outage.Milestone, at now: Double) -> OutageEvent? {
+        guard var last = ongoing.removeValue(forKey: id), last.published != nil else { return nil }
+        // Without a join, nothing can have started the service unseen.
+        if !last.hasGap, case .runs = milestone, last.isProved { last.knownSince = last.knownSince ?? now }
+        var outage = last.snapshot(at: now)
+        // A node that was only out of reach may have kept the service running.
+        if !last.isProved, case .nodeLost = outage.cause { outage.certainty = .unconfirmed }
+        if !last.isProved, case .runs = milestone { outage.certainty = .unconfirmed }
+        outage.reach(milestone, after: now - last.start)
+        outage.isOver = true
+        return OutageEvent(.ended, outage)
+    }
+
+    // MARK: - Events
+
+    /// Notes that a service has just been added to the configuration, and so has no past.
+    package mutating func created(_ id: String) { services[id] = services[id] ?? Service(past: .unwanted()) }
+
+    /// Notes that a node's results no longer count. Call `forgetLosses` once its services have been observed.
+    package mutating func nodeLost(_ node: String, lastSeen: Double, evidence: String?) {
+        losses[node] = losses[node] ?? (lastSeen, evidence)
+    }
+
+    package mutating func forgetLosses() { (losses, fenced) = ([:], []) }
+
+    package mutating func nodeFenced(_ node: String, at now: Double) {
+        nodeLost(node, lastSeen: now, evidence: nil)
+        fenced.insert(node)
+        for (id, current) in ongoing where current.outage.cause == .nodeLost(node) {
+            reach(.fenced(node), of: id, at: now)
+            ongoing[id]?.isProved = true
+        }
+    }
+
+    /// Notes that other nodes have joined, which may have done anything while they were out of sight.
+    package mutating func nodesJoined() {
+        for (id, current) in ongoing where !current.isKnown { ongoing[id]?.hasGap = true }
+    }
+
+    /// Notes that this node has adopted the CIB of others, and so has missed what they did.
+    package mutating func eventsMissed() {
+        for id in ongoing.keys { ongoing[id]?.hasGap = true }
+        for (id, service) in services where service.past != .running { services[id] = Service(past: .unobserved) }
+    }
+
+    package mutating func quorumRegained(at now: Double) {
+        for id in ongoing.keys { reach(.quorate, of: id, at: now) }
+    }
+
+    /// Notes that the DC has requested a start. A promotion counts only as proof, because it has no phase of its own.
+    package mutating func startBegan(of id: String, isPromotion: Bool = false, at now: Double) {
+        if services[id]?.past != .running { services[id]?.isStarting = true }
+        ongoing[id]?.isProved = true
+        if !isPromotion { reach(.startBegan, of: id, at: now) }
+    }
+
+    /// Notes that the DC has requested a stop or a demotion.
+    package mutating func stopBegan(of id: String, on node: String, at now: Double) {
+        if nodes(of: id) == [node] { services[id]?.stopBegan = now }
+    }
+
+    /// Notes that a stop has succeeded.
+    package mutating func stopped(_ id: String, on node: String, at now: Double) {
+        reach(.stopped(on: node), of: id, at: now)
+    }
+
+    private mutating func reach(_ milestone: Outage.Milestone, of id: String, at now: Double) {
+        if let start = ongoing[id]?.start { ongoing[id]?.outage.reach(milestone, after: now - start) }
+    }
+}

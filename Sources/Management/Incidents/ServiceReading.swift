@@ -1,0 +1,41 @@
+/// What the CIB and the membership say about one service now. A service is a primitive with all its instances, or a
+/// bundle.
+package struct ServiceReading: Sendable, Equatable {
+    /// What the administrator has asked for.
+    package enum Demand: Sendable {
+        case run
+        case disabled
+        /// The cluster does not start it, so it is not known whether it should run.
+        case unmanaged
+    }
+
+    /// A service's state on one node. If the node has several instances, the greatest counts.
+    package enum State: Sendable, Comparable {
+        /// A probe has not found it.
+        case absent
+        /// The cluster has stopped it, or is doing so.
+        case stopped
+        /// The node has no result for it, as after a refresh.
+        case unprobed
+        case starting
+        case failed
+        /// It works, and the cluster has demoted it or is doing so.
+        case demoted
+        case started
+        case promoted
+    }
+
+    package var demand = Demand.run
+    /// Whether only a promoted instance counts.
+    package var needsPromotion = false
+    package var isFenceDevice = false
+    /// The state on each reachable node that has a result.
+    package var states: [String: State] = [:]
+    /// Whether every node that is expected to report has done so.
+    package var isProbedEverywhere = true
+
+    package init() {}
+
+    /// The nodes on which the service works, sorted.
+    var nodes: [String] { states.filter { $0.value >= (needsPromotion ? .promoted : .demoted) }.keys.sorted() }
+}

@@ -1,0 +1,241 @@
+internal import APIMessages
+import Agents
+import CIB
+import CIBReading
+import ClusterTypes
+import Executor
+import Fencing
+import Incidents
+import XMLTree
+
+/// Tells an `OutageRecorder` the state of every service whenever it may have changed, and publishes the outages.
+///
+/// Every member does this for itself, from its replica of the CIB. Nothing is sent or written to the CIB, so it works
+/// with members of any release, and no other node's clock is involved.
+struct Outages: Sendable {
+    /// What other components know, and `ClusterView` does not have.
+    struct Surroundings {
+        let cluster: ClusterView
+        let isIdle: Bool
+        /// The number of nodes in the ring. Some may not be members yet.
+        let ringSize: Int
+    }
+
+    private enum Presence {
+        /// Its history counts.
+        case current
+        /// It is a member, but the DC has not recorded its history yet.
+        case joining
+    }
+
+    /// How long a membership change may take before the state of the services counts as unknown.
+    private static let settlingTime = Duration.seconds(10)
+
+    private(set) var recorder = OutageRecorder()
+    private(set) var catalog = ServiceCatalog()
+    private var states = ServiceStates()
+    /// By node name. Absent nodes have no entry.
+    private var presence: [String: Presence] = [:]
+    private var maintained: Set<String> = []
+    /// The nodes that have joined or were fenced since the DC last planned anything. Their history may be outdated.
+    private var outdated: Set<String> = []
+    private var changed: Set<String> = []
+    private var haveNodesChanged = false
+    private var wasQuorate = false
+    private var unsettledSince: Instant?
+    /// When the current ring formed, and when the previous one last worked.
+    private var lastRing: (formed: Double, worked: Double)?
+    private var isTimerArmed = false
+
+    /// Whether `update` has anything to do.
+    var isDue: Bool { haveNodesChanged || !changed.isEmpty }
+
+    /// The services that have an outage, for the status.
+    var status: [String: NodeStatus.OutageKind] {
+        recorder.ongoing.mapValues {
+            $0.outage.isFenceDevice ? .harmless : !$0.isKnown ? .unknown : $0.isAlarming ? .down : .harmless
+        }
+    }
+
+    func isPresent(_ node: String) -> Bool { presence[node] != nil }
+
+    // MARK: - Changes
+
+    /// - Parameter change: `nil` if the whole CIB is new to this node.
+    mutating func cibChanged(_ change: CIBChangeSummary?, in cluster: ClusterView) {
+        if change == nil { recorder.eventsMissed() }
+        if change?.changedConfiguration ?? true {
+            readConfiguration(in: cluster, isWitnessed: change != nil)
+            haveNodesChanged = true
+        }
+        let (ids, hasNodes) = states.read(cluster.document, after: change)
+        for id in ids { if let service = catalog.service(ofHistory: id) { changed.insert(service.id) } }
+        // The connection to a remote node has the name of that node.
+        if hasNodes || ids.contains(where: { states.nodes[$0]?.isRemote == true }) { haveNodesChanged = true }
+        if change == nil { changed.formUnion(catalog.services.keys) }
+    }
+
+    private mutating func readConfiguration(in cluster: ClusterView, isWitnessed: Bool) {
+        for id in catalog.read(cluster) {
+            changed.insert(id)
+            if isWitnessed { recorder.created(id) }
+        }
+    }
+
+    mutating func groupChanged() { haveNodesChanged = true }
+
+    /// The DC schedules only after it has recorded the nodes that joined.
+    mutating func controllerAnnounced(_ activity: ControllerActivity, in cluster: ClusterView) {
+        guard activity != .computing else { return }
+        if !outdated.isEmpty { (outdated, haveNodesChanged) = ([], true) }
+        if catalog.isVolatile { readConfiguration(in: cluster, isWitnessed: true) }
+        if activity == .idle { changed.formUnion(recorder.undecided) }
+    }
+
+    mutating func timerFired() {
+        isTimerArmed = false
+        changed.formUnion(recorder.undecided)
+    }
+
+    mutating func note(_ event: ClusterEvent.Kind, at instant: Instant) {
+        let now = instant.seconds
+        switch event {
+        case .ringFormed(_, let interruption): lastRing = (now, now - Double(interruption.nanoseconds) / 1e9)
+        case .nodeLost(let node, let evidence):
+            // The ring that detected the loss formed moments earlier. An older ring is unrelated.
+            let lastSeen = lastRing.flatMap { now - $0.formed < 5 ? $0.worked : nil } ?? now
+            recorder.nodeLost(node, lastSeen: lastSeen, evidence: evidence)
+            distrust(node)
+        case .fencingSucceeded(let node, let action, _) where action != FencingAction.on.rawValue:
+            recorder.nodeFenced(node, at: now)
+            distrust(node)
+        case .nodeJoined(let node):
+            recorder.nodesJoined()
+            distrust(node)
+        case .quorumChanged(let isQuorate):
+            if isQuorate { recorder.quorumRegained(at: now) }
+            haveNodesChanged = true
+        case .nodeLeft, .membershipChanged: haveNodesChanged = true
+        default: break
+        }
+    }
+
+    private mutating func distrust(_ node: String) {
+        outdated.insert(node)
+        haveNodesChanged = true
+    }
+
+    mutating func actionBegan(_ order: ActionRequest, in cluster: ClusterView) {
+        guard order.cancels == nil, let id = catalog.service(ofHistory: order.request.resource)?.id else { return }
+        let now = cluster.now.seconds
+        switch order.request.operation {
+        case "start", "promote":
+            recorder.startBegan(of: id, isPromotion: order.request.operation == "promote", at: now)
+            changed.insert(id)
+        case "stop", "demote": recorder.stopBegan(of: id, on: cluster.name(of: order.place), at: now)
+        default: break
+        }
+    }
+
+    mutating func actionEnded(_ report: ActionReport, in cluster: ClusterView) {
+        guard report.key.operation == "stop", report.status == .done, report.code == .ok,
+            let id = catalog.service(ofHistory: report.key.resource)?.id
+        else { return }
+        recorder.stopped(id, on: cluster.name(of: report.place), at: cluster.now.seconds)
+    }
+
+    // MARK: - Observing
+
+    /// Observes the services that may have changed.
+    mutating func update(in surroundings: Surroundings) -> [ComponentEffect] {
+        let cluster = surroundings.cluster
+        unsettledSince = cluster.isSettled ? nil : unsettledSince ?? cluster.now
+        if let unsettledSince, cluster.now - unsettledSince < Self.settlingTime { return armTimer() }
+        let isQuorate = cluster.isSettled && (cluster.isQuorate || cluster.options.ignoresQuorum)
+        if isQuorate != wasQuorate { changed.formUnion(recorder.ongoing.keys) }
+        wasQuorate = isQuorate
+        if haveNodesChanged { readNodes(in: cluster) }
+        // Whether the membership has settled must be checked again.
+        haveNodesChanged = !cluster.isSettled
+
+        let wallTime = Double(cluster.wallTime.seconds) + Double(cluster.wallTime.nanoseconds) / 1e9
+        var moment = OutageRecorder.Moment(now: cluster.now.seconds, wallTime: wallTime)
+        (moment.isQuorate, moment.isIdle) = (isQuorate, surroundings.isIdle)
+        moment.isReachable = { [presence] in presence[$0] != nil }
+        let expected = max(cluster.members.count, surroundings.ringSize) + catalog.connectionCount
+        var effects: [ComponentEffect] = []
+        for id in changed.sorted() {
+            let reading = catalog.services[id].map { self.reading(of: $0, nodeCount: expected) }
+            if let event = recorder.observe(id, reading, at: moment) { effects.append(.publish(.outage(event))) }
+        }
+        changed = []
+        recorder.forgetLosses()
+        return effects + (recorder.undecided.isEmpty ? [] : armTimer())
+    }
+
+    private mutating func armTimer() -> [ComponentEffect] {
+        defer { isTimerArmed = true }
+        return isTimerArmed ? [] : [.emit(.arm(.outages, after: .seconds(1)))]
+    }
+
+    private mutating func readNodes(in cluster: ClusterView) {
+        let (previous, wereMaintained) = (presence, maintained)
+        let group = Set(cluster.groupMembers.map(\.node))
+        let members = cluster.members.filter { group.contains($0.node) }.map { cluster.name(of: $0.node) }
+        presence = Dictionary(members.map { ($0, .joining) }) { $1 }
+        for node in states.nodes.values where node.isRecordedUp && !outdated.contains(node.name) {
+            if !node.isRemote, presence[node.name] != nil { presence[node.name] = .current }
+        }
+        for (id, node) in states.nodes where node.isRemote && node.isRecordedUp && !outdated.contains(node.name) {
+            let isConnected = states.records[id]?.contains { place, record in
+                record.state == .started && states.nodes[place.node].flatMap { presence[$0.name] } == .current
+            }
+            if isConnected == true { presence[node.name] = .current }
+        }
+
+        let reader = cluster.reader
+        let settings = Dictionary(
+            reader.nodes.map { ($0.id ?? "", reader.values(of: $0, in: "instance_attributes")["maintenance"]) }
+        ) { $1 }
+        maintained = Set(states.nodes.filter { TextValue.isTrue($1.maintenance ?? settings[$0] ?? nil) }.keys)
+        for (id, node) in states.nodes
+        where presence[node.name] != previous[node.name] || maintained.contains(id) || wereMaintained.contains(id) {
+            changed.formUnion(states.instances(on: id).compactMap { catalog.service(ofHistory: $0)?.id })
+        }
+        changed.formUnion(recorder.undecided)
+        // The history of a node that was lost may already have been erased.
+        for node in previous.keys where presence[node] != previous[node] {
+            changed.formUnion(recorder.services(on: node))
+        }
+    }
+
+    private func reading(of service: ServiceCatalog.Service, nodeCount: Int) -> ServiceReading {
+        var reading = ServiceReading()
+        reading.demand = service.demand
+        (reading.needsPromotion, reading.isFenceDevice) = (service.needsPromotion, service.isFenceDevice)
+        for name in service.historyNames {
+            for (place, record) in states.records[name] ?? [:] {
+                guard let node = states.nodes[place.node] else { continue }
+                // A node in maintenance mode keeps what it has, also when its daemon is stopped.
+                let state = record.beforeFailure ?? record.state
+                if reading.demand == .run, state >= (service.needsPromotion ? .promoted : .starting),
+                    maintained.contains(place.node),
+                    presence[node.name] != nil || node.hasLeftCleanly
+                {
+                    reading.demand = .unmanaged
+                }
+                guard presence[node.name] == .current else { continue }
+                let isIgnored = record.failedOperation.map(service.ignoredOperations.contains) ?? false
+                let effective = isIgnored ? max(state, .started) : record.state
+                reading.states[node.name] = max(effective, reading.states[node.name] ?? effective)
+            }
+        }
+        reading.isProbedEverywhere = reading.states.values.count { $0 != .unprobed } >= nodeCount
+        return reading
+    }
+}
+
+extension Instant {
+    /// The time as the `Incidents` module takes it.
+    var seconds: Double { Double(nanoseconds) / 1e9 }
+}

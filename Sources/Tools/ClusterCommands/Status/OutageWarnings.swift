@@ -1,0 +1,17 @@
+internal import APIMessages
+internal import Fencing
+
+/// Returns a warning about the services that are down, and one about those whose state this node cannot know.
+func outageWarnings(_ activity: NodeStatus, programName: String) -> [String] {
+    var lines: [String] = []
+    if case let down = activity.services(.down), let first = down.first {
+        lines.append(
+            "\(resourceSummary(down)) \(down.count == 1 ? "is" : "are") down. To see why, run: "
+                + "\(programName) explain \(first)")
+    }
+    if case let unknown = activity.services(.unknown), !unknown.isEmpty {
+        let reason = activity.isQuorate ? "Not all nodes have reported yet" : "Only a partition with quorum can tell"
+        lines.append("\(resourceSummary(unknown)) may be down. \(reason).")
+    }
+    return lines
+}

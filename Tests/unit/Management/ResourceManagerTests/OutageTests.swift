@@ -1,0 +1,233 @@
+import APIMessages
+import Agents
+import CIB
+import ClusterTypes
+import Incidents
+import JSONText
+import ResourceManager
+import Testing
+import XMLTree
+
+extension TestCluster {
+    /// The outages in the timeline of a node, as in `web exact: n1 was lost`.
+    fileprivate func outages(on node: Int) -> [String] {
+        nodes[node - 1].events.compactMap { event in
+            guard case .outage(let event) = event.kind, event.step == .ended, !event.outage.isFenceDevice else {
+                return nil
+            }
+            return "\(event.outage.resource) \(event.outage.certainty): \(event.outage.reason)"
+        }
+    }
+
+    /// The state and subject of each notification.
+    fileprivate var notices: [String] {
+        alerts.compactMap { call in
+            guard let notice = (try? JSON(parsing: call.invocation.standardInput))?["notice"] else { return nil }
+            let subject = (notice["subject"]?.string ?? "").replacing("[test] ", with: "")
+            return "\(notice["state"]?.string ?? ""): \(subject.replacing(/\d+\.\d+ s|\d+ min \d+ s/, with: "TIME"))"
+        }
+    }
+
+    fileprivate func addNotification() throws {
+        try configure(
+            1, "<alert id='a' path='lockstep:notify'><recipient id='a-1' value='http://h'/></alert>", in: .alerts)
+        run(.seconds(3))
+    }
+
+    fileprivate func edit(_ operation: CIBOperation) {
+        request(1, .changeCIB([operation], expectedVersion: nil))
+        run(.seconds(1))
+    }
+
+    fileprivate func set(_ name: String, _ value: String, of resource: String = "web") throws {
+        let set =
+            "<meta_attributes id='\(resource)-m'><nvpair id='\(resource)-\(name)' name='\(name)' value='\(value)'/></meta_attributes>"
+        edit(
+            .modify(try XMLElement(parsing: "<primitive id='\(resource)'>\(set)</primitive>"), in: .section(.resources))
+        )
+    }
+
+    fileprivate func ban(_ resource: String = "web") throws {
+        for node in nodes.indices.map({ name($0 + 1) }) {
+            let ban = "<rsc_location id='\(resource)-\(node)' rsc='\(resource)' node='\(node)' score='-INFINITY'/>"
+            try configure(1, ban, in: .constraints)
+        }
+        run(.seconds(1))
+    }
+
+    fileprivate func unban() { edit(.deleteMatching(xpath: "//rsc_location[@score='-INFINITY']", all: true)) }
+}
+
+private func dummy(_ id: String, _ content: String = "") -> String {
+    "<primitive id='\(id)' class='ocf' provider='lockstep' type='Dummy'>\(content)</primitive>"
+}
+
+private func meta(_ id: String, _ name: String, _ value: String) -> String {
+    "<meta_attributes id='\(id)-m'><nvpair id='\(id)-\(name)' name='\(name)' value='\(value)'/></meta_attributes>"
+}
+
+@Suite struct OutageTests {
+    @Test func failoverIsMeasuredOnTheSurvivorsClockAndTheReturnIsAnnounced() throws {
+        let cluster = try fencedCluster(2)
+        try cluster.addNotification()
+        cluster.crash(1)
+        cluster.clockErrors[2] = -7200
+        cluster.run(.seconds(5))
+        #expect(cluster.outages(on: 2) == ["web exact: n1 was lost"])
+        let phases = cluster.nodes[1].events.last {
+            $0.name == "outage-ended" && $0.members[0].value == .string("web")
+        }?
+        .members.last?.value.array?.compactMap { $0.string?.split(separator: ":").first }
+        #expect(phases == ["notice", "fence", "decide", "start"])
+        cluster.start(1)
+        cluster.run(.seconds(10))
+        #expect(cluster.notices == ["over: n1 was lost; recovered after TIME", "over: n1 has rejoined the cluster"])
+        #expect(cluster.outages(on: 1) == ["web exact: the cluster stopped it on n2"])
+    }
+
+    @Test func powerCutIsAnOutageOfUnknownLength() throws {
+        let cluster = try fencedCluster(2)
+        try cluster.addNotification()
+        for node in 1...2 { cluster.crash(node) }
+        for node in 1...2 { cluster.start(node) }
+        cluster.run(.seconds(10))
+        for node in 1...2 {
+            #expect(cluster.outages(on: node) == ["web partial: it was not running when this node started or rejoined"])
+        }
+        #expect(cluster.notices.count == 1 && cluster.notices[0].hasSuffix("recovered after an unknown time"))
+    }
+
+    @Test func loneNodeWithoutQuorumReportsWhatMayBeDown() throws {
+        let cluster = try fencedCluster(3)
+        try cluster.addNotification()
+        for node in [3, 2, 1] { cluster.crash(node) }
+        cluster.start(1)
+        cluster.run(.seconds(35))
+        #expect(cluster[1].status.services(.unknown) == ["web"])
+        #expect(cluster.notices == ["down: n1 started and found services not running; web may be DOWN"])
+        cluster.start(2)
+        cluster.run(.seconds(20))
+        #expect(cluster.notices.count == 2 && cluster.notices[1].hasSuffix("recovered after an unknown time"))
+    }
+
+    @Test func minorityDoesNotClaimWhatItCannotKnow() throws {
+        let cluster = try fencedCluster(3)
+        cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
+        cluster.cut(3)
+        cluster.run(.seconds(5))
+        #expect(cluster[3].status.outages["web"] == .unknown && cluster[1].status.outages["web"] == nil)
+        cluster.healPartition()
+        cluster.run(.seconds(5))
+        #expect(cluster.outages(on: 3) == ["web unconfirmed: n1 was lost"] && cluster.outages(on: 1).isEmpty)
+    }
+
+    @Test func restartedDaemonsAndRefreshesInventNoOutage() throws {
+        let cluster = try pairWithWeb()
+        cluster.request(1, .refresh(resource: nil, node: nil))
+        cluster.run(.seconds(5))
+        for node in [2, 1] { cluster.killDaemon(node) }
+        for node in 1...2 { cluster.start(node) }
+        cluster.run(.seconds(5))
+        #expect(cluster.nodes[0].active == ["web"])
+        #expect(cluster.outages(on: 1).isEmpty && cluster.outages(on: 2).isEmpty)
+    }
+
+    @Test func outageWithoutAFailureIsReportedAndOutlivesTheDC() throws {
+        let cluster = try pairWithWeb()
+        try cluster.addNotification()
+        try cluster.ban()
+        #expect(cluster[2].status.outages == ["web": .down] && cluster.notices.isEmpty)
+        cluster.run(.seconds(35))
+        #expect(cluster.notices == ["down: web was found not running; web is DOWN"])
+        cluster.crash(1)
+        cluster.run(.seconds(5))
+        #expect(cluster.notices.last == "over: n1 was lost; web is still DOWN")
+        cluster.start(1)
+        cluster.run(.seconds(3))
+        #expect(cluster[1].status.outages == ["web": .down])
+        cluster.unban()
+        cluster.run(.seconds(10))
+        #expect(cluster.outages(on: 2) == ["web exact: the cluster stopped it on n1"])
+        #expect(cluster.outages(on: 1).map { $0.prefix(11) } == ["web partial"])
+        #expect(cluster.notices.last?.hasPrefix("over: ") == true)
+    }
+
+    @Test func stoppingOnPurposeIsNoOutageButARestartIs() throws {
+        let cluster = try pairWithWeb()
+        try cluster.set("target-role", "Stopped")
+        cluster.run(.seconds(90))
+        #expect(cluster[1].status.outages.isEmpty)
+        try cluster.set("target-role", "Started")
+        #expect(cluster.outages(on: 1).isEmpty)
+        try cluster.set("target-role", "Stopped")
+        try cluster.set("target-role", "Started")
+        #expect(cluster.outages(on: 1) == ["web exact: the cluster stopped it on n1"])
+    }
+
+    @Test func unmanagedResourceIsDownOnlyOnceItIsManagedAgain() throws {
+        let cluster = try pairWithWeb()
+        try cluster.set("is-managed", "false")
+        try cluster.ban()
+        cluster.lose("web", on: 1)
+        cluster.run(.seconds(15))
+        #expect(cluster[2].status.outages.isEmpty)
+        try cluster.set("is-managed", "true")
+        #expect(cluster[2].status.outages == ["web": .down])
+    }
+
+    @Test func resourceThatNeverStartsIsDownUntilItIsDeleted() throws {
+        let cluster = try pairWithWeb()
+        cluster.behavior = { _, resource, operation in
+            resource == "new" && operation == "start" ? (1, .milliseconds(5)) : nil
+        }
+        try cluster.configure(1, dummy("new"), in: .resources)
+        cluster.run(.seconds(3))
+        #expect(cluster[2].status.outages == ["new": .down])
+        cluster.edit(.delete(XMLElement("primitive", ["id": "new"]), in: .section(.resources)))
+        #expect(cluster[2].status.outages.isEmpty && cluster.outages(on: 2) == ["new exact: it had not been started"])
+    }
+
+    @Test(arguments: [
+        ("<group id='g'>\(dummy("a"))\(dummy("b", meta("b", "target-role", "Stopped")))\(dummy("c"))</group>", ["a"]),
+        ("<clone id='g'>\(meta("g", "clone-max", "0"))\(dummy("a"))</clone>", []),
+        ("<clone id='g'>\(meta("g", "globally-unique", "true"))\(dummy("a"))</clone>", ["a"]),
+        ("<group id='g'>\(meta("g", "maintenance", "true"))\(dummy("a"))</group>", []),
+        ("<bundle id='g'><podman image='i'/></bundle>", ["g"]),
+    ])
+    func onlyWhatShouldRunIsDown(definition: String, down: [String]) throws {
+        let cluster = try pairWithWeb()
+        try cluster.configure(1, definition, in: .resources)
+        try cluster.ban("g")
+        cluster.run(.seconds(3))
+        #expect(cluster[2].status.services(.down) == down)
+    }
+
+    @Test func promotableCloneIsDownWithoutAPromotedInstance() throws {
+        let cluster = try pairWithWeb()
+        try cluster.configure(
+            1, "<clone id='g'>\(meta("g", "promotable", "true"))\(dummy("db"))</clone>", in: .resources)
+        cluster.run(.seconds(3))
+        #expect(cluster.nodes[1].active == ["db"] && cluster[2].status.outages == ["db": .down])
+        try cluster.set("target-role", "Unpromoted", of: "db")
+        #expect(cluster[2].status.outages.isEmpty)
+    }
+
+    @Test func resourceOnARemoteNodeIsDownWhenThatNodeIsLost() throws {
+        let cluster = try TestCluster.withRemoteNode(isFenced: true)
+        cluster.request(1, .refresh(resource: "web", node: nil))
+        cluster.run(.seconds(5))
+        #expect(cluster[2].status.outages.isEmpty && cluster.outages(on: 2).isEmpty)
+        cluster.crashRemote(TestRemote.address)
+        cluster.run(.seconds(120))
+        #expect(cluster.outages(on: 2).first { $0.hasPrefix("web") } == "web exact: r1 was lost")
+    }
+
+    @Test func cloneIsDownOnlyWithoutAnyInstance() throws {
+        let cluster = try pairWithWeb()
+        try cluster.configure(1, "<clone id='g'>\(dummy("all"))</clone>", in: .resources)
+        cluster.run(.seconds(3))
+        cluster.crash(2)
+        cluster.run(.seconds(3))
+        #expect(cluster.outages(on: 1).isEmpty && cluster[1].status.outages.isEmpty)
+    }
+}
