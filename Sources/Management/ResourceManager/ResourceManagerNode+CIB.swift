@@ -29,6 +29,7 @@ extension ResourceManagerNode {
                 }
                 perform(alerts.nodeStatesChanged(summary.nodeStates, in: cluster))
                 if summary.changedConfiguration { configurationChanged(to: summary.version) }
+                alerts.outages.cibChanged(summary, in: cluster)
                 perform(lifecycle.cibChanged(in: cluster))
                 if summary.nodeStates.contains(settings.node.stateID) { reportIfInvited() }
                 if membership.joining.isAwaitingReports { control(.changesSettled) }
@@ -36,7 +37,8 @@ extension ResourceManagerNode {
                 membership.joining.cibWasReplaced()
                 alerts.cibWasReplaced()
                 loadConfiguration()
-                publish(.configurationAdopted(version: version.description, active: cluster.activeResources()))
+                alerts.outages.cibChanged(nil, in: cluster)
+                publish(.configurationAdopted(version: version.description))
             case .synchronized:
                 if cluster.groupMembers.count > 1 { quorum.endInitialWait() }
                 settleMembership()

@@ -70,6 +70,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case honestAnswers = "honest answers"
         /// After the loss of a node, exactly those resources run for which `check survive` had predicted that.
         case truePredictions = "true predictions"
+        /// The recorded outages and the notifications match what a client would have seen.
+        case trueOutages = "true outages"
         /// After the faults stop, all nodes have the same CIB.
         case equalReplicas = "equal replicas"
         /// No multicast is larger than the group accepts.

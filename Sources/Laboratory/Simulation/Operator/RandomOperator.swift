@@ -18,6 +18,7 @@ final class RandomOperator {
 
     let hosts: SimulatedHosts
     let client: OperatorClient
+    let outageChecker: OutageChecker
     private unowned let cluster: SimulatedCluster
     private let procedures: NodeProcedures
     private let truth: TruthChecker
@@ -30,6 +31,7 @@ final class RandomOperator {
     init(_ cluster: SimulatedCluster) {
         self.cluster = cluster
         (hosts, client) = (SimulatedHosts(cluster), OperatorClient(cluster))
+        outageChecker = OutageChecker(cluster)
         procedures = NodeProcedures(cluster, client, hosts)
         truth = TruthChecker(cluster)
         var generator = SeededGenerator(seed: cluster.options.seed ^ 0x6F70_6572)
@@ -46,6 +48,7 @@ final class RandomOperator {
             hasWitness: cluster.witness != nil)
         for host in cluster.nodes { host.file = file }
         client.after(.seconds(2)) { [unowned self] in act() }
+        outageChecker.begin()
         scheduleFault()
         reportConnectivity()
     }
