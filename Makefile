@@ -255,10 +255,10 @@ chaos: programs ## inject faults into real clusters for MINUTES (5); also NODES=
 	@tools/packages test
 	@Tests/chaos/run --minutes $(MINUTES) $(if $(NODES),--nodes $(NODES)) $(if $(SEED),--seed $(SEED)) $(if $(ONLY),--only $(ONLY))
 
-FENCING ?= device witness watchdog
+FENCING ?= device witness watchdog remote
 operate: programs ## let a random operator work on real clusters for MINUTES (5); also FENCING=, SEED=
 	@tools/packages test
-	@$(MAKE) --jobs 3 --keep-going --output-sync=target $(FENCING:%=operate-%)
+	@$(MAKE) --jobs 4 --keep-going --output-sync=target $(FENCING:%=operate-%)
 
 operate-%:
 	@Tests/chaos/operate --fencing $* --minutes $(MINUTES) $(if $(SEED),--seed $(SEED))

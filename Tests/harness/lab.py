@@ -1,4 +1,5 @@
 """Hosts that boot real systemd, with their networks, BMCs and a client. Lockstep is set up with the commands that a user would type."""
+import contextlib
 import os
 import shutil
 import threading
@@ -81,6 +82,19 @@ class Host(Container):
                 shutil.rmtree(f"{self.directory}/{place}")
             self.power_on()
 
+    @contextlib.contextmanager
+    def paused(self, part="system.slice"):
+        """Freezes all services for the duration of a `with` block, or with "init.scope" only systemd. The host may lose power meanwhile."""
+        def freeze(value):
+            with contextlib.suppress(OSError), open(f"{self.group.path}/{part}/cgroup.freeze", "w", encoding="ascii") as file:
+                file.write(value)
+
+        freeze("1")
+        try:
+            yield
+        finally:
+            freeze("0")
+
     def wait_for_boot(self):
         eventually(lambda: self.run("systemctl", "is-system-running", "--wait").stdout.strip() in ("running", "degraded"), f"{self.name} to boot")
 
@@ -143,9 +157,12 @@ class Lab:
     def add_bmcs(self):
         """Gives each host a BMC, and returns the arguments of the `crm` command that makes the cluster use them."""
         for host in self.hosts:
-            host.bmc = bmc.BMC(host, f"10.77.{MANAGEMENT}.{200 + self.network.hosts[host.name]}", self.network.bridge(MANAGEMENT))
+            self.add_bmc(host)
         addresses = " ".join(f"{host.name}:ip={host.bmc.address}" for host in self.hosts)
         return f"fencing setup fence_ipmilan {bmc.PARAMETERS} {addresses} --yes"
+
+    def add_bmc(self, host):
+        host.bmc = bmc.BMC(host, f"10.77.{MANAGEMENT}.{200 + self.network.hosts[host.name]}", self.network.bridge(MANAGEMENT))
 
     def export_setup(self):
         """Returns what Pacemaker needs to run the configuration of this cluster."""

@@ -4,7 +4,7 @@ import os
 import shutil
 import stat
 
-from harness import BINARIES, HARNESS, REPOSITORY, run, write_file
+from harness import BINARIES, HARNESS, REPOSITORY, debs, run, write_file
 
 
 class Layer:
@@ -50,6 +50,13 @@ class Layer:
         for unit, target in (("default.target", "/usr/lib/systemd/system/multi-user.target"), ("systemd-journald-audit.socket", "/dev/null"),
                              ("systemd-remount-fs.service", "/dev/null"), ("swap.target", "/dev/null")):
             os.symlink(target, self._prepare(f"/usr/lib/systemd/system/{unit}"))
+
+    def install_pacemaker_remote(self):
+        """Adds pacemaker-remoted, its disabled unit, and a key. The package cannot be installed next to `pacemaker`, so it is only unpacked."""
+        run("dpkg-deb", "--extract", debs.fetch("pacemaker-remote", version_of="pacemaker"), files := f"{self.path}/pacemaker-remote")
+        self.add(f"{files}/usr/sbin/pacemaker-remoted", "/usr/sbin/pacemaker-remoted")
+        self.add(glob.glob(f"{files}/**/pacemaker_remote.service", recursive=True)[0], "/usr/lib/systemd/system/pacemaker_remote.service")
+        write_file(f"{self.path}/etc/pacemaker/authkey", os.urandom(128).hex())
 
     def add(self, source, target):
         shutil.copy(source, self._prepare(target))

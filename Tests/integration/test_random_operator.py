@@ -27,7 +27,7 @@ def test_checks_notice_each_broken_guarantee():
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("fencing", ["device", "witness", "watchdog"])
+@pytest.mark.parametrize("fencing", ["device", "witness", "watchdog", "remote"])
 def test_round_of_commands_and_faults_breaks_no_guarantee(fencing, record_property):
     seed = ["--seed", os.environ["SEED"]] if "SEED" in os.environ else []
     if "inconclusive" in operate("--fencing", fencing, "--minutes", "0", *seed):

@@ -8,7 +8,8 @@ from operating.steps import DURATIONS, FREQUENT, RARE, USUAL, command
 RELEASE = "--run 'install-release {good|good|does-not-start|does-not-start|rejects-configuration|missing}'"
 OPTIONS = ("{no-quorum-policy=stop|no-quorum-policy=ignore|no-quorum-policy=freeze|no-quorum-policy=demote|no-quorum-policy=suicide|"
            "maintenance-mode=true|maintenance-mode=false|stop-all-resources=true|stop-all-resources=false|stonith-action=off|stonith-action=reboot|"
-           "shutdown-lock=true|shutdown-lock=false|priority-fencing-delay=3s|priority-fencing-delay=0|batch-limit=1|batch-limit=0}")
+           "shutdown-lock=true|shutdown-lock=false|priority-fencing-delay=3s|priority-fencing-delay=0|batch-limit=1|batch-limit=0|"
+           "cluster-delay=5s|cluster-delay=60s}")
 # The commands that need no bookkeeping, as NAME: (WEIGHT, ARGUMENTS, …). `Step.fill` explains the notation.
 # An arrow leads to the command that ends the first one's effect, which the operator usually types a while later.
 PLAIN = {
@@ -33,11 +34,11 @@ PLAIN = {
     "corosync link": (RARE, "add n1=10.77.1.1 n2=10.77.1.2 {|n3=10.77.1.3} -> corosync link remove 1"),
     "maintenance on": (FREQUENT, "-> maintenance off", "RESOURCE -> maintenance off RESOURCE"),
     "maintenance off": (USUAL, "{||RESOURCE}"),
-    "node standby": (USUAL, "NODE {reboot|forever} -> node online NODE"),
+    "node standby": (USUAL, "ANYWHERE {reboot|forever} -> node online ANYWHERE"),
     "node online": (USUAL, "{NODE|--all}"),
-    "node maintenance": (FREQUENT, "NODE -> node ready NODE"),
+    "node maintenance": (FREQUENT, "ANYWHERE -> node ready ANYWHERE"),
     "node ready": (USUAL, "NODE"),
-    "node fence": (USUAL, "NODE {||off}"),
+    "node fence": (USUAL, "ANYWHERE {||off}"),
     "node status-attr": (USUAL, f"NODE set {processes.ATTRIBUTE} {{10|100|1000}}"),
     "fencing test": (RARE, "", "--for-real NODE --yes --return 20"),
     # Without --yes, this is refused if no other fencing remains.
@@ -49,7 +50,7 @@ PLAIN = {
     "resource run-unmanaged": (USUAL, "RESOURCE {true|false|sleep 3}"),
     "resource promote": (RARE, "dbs"),
     "resource demote": (RARE, "dbs"),
-    "resource move": (USUAL, "RESOURCE {NODE|NODE PT10S|} -> resource clear RESOURCE"),
+    "resource move": (USUAL, "RESOURCE {ANYWHERE|ANYWHERE PT10S|} -> resource clear RESOURCE"),
     "resource ban": (USUAL, "RESOURCE NODE {|PT10S} -> resource clear RESOURCE"),
     "resource clear": (USUAL, "RESOURCE"),
     "resource cleanup": (USUAL, "{|RESOURCE|RESOURCE NODE}"),
@@ -58,7 +59,7 @@ PLAIN = {
     "resource unmanage": (FREQUENT, "RESOURCE -> resource manage RESOURCE"),
     "resource maintenance": (FREQUENT, "RESOURCE on -> resource maintenance RESOURCE off"),
     "resource failcount": (RARE, "PRIMITIVE {set NODE 5 monitor 10|delete NODE}"),
-    "resource param": (RARE, "PRIMITIVE set duration {200|3000|6000}"),
+    "resource param": (USUAL, "PRIMITIVE set duration {200|3000|6000|30000}"),
     "configure location": (RARE, "extra-RESOURCE-NODE RESOURCE {50|-inf}: NODE"),
     "configure colocation": (RARE, "extra-colocation {inf|-inf|50}: mail {site|store|dbs:Promoted}"),
     "configure order": (RARE, "extra-order {store|dbs:promote} {mail:start|site:start}"),
@@ -197,6 +198,15 @@ def restore(step, template):
 @command("configure load", RARE)
 def restore_directly(step):
     restore(step, "lockstep configure load xml replace -")
+
+
+@command("configure apply", FREQUENT)
+def rename(step):
+    """Gives a service another name, as the guide to Git does. Only the notes that were set after the export may disappear."""
+    file = f"/tmp/{step.rng.randrange(10 ** 6)}.crm"
+    if step.type(f"lockstep configure export {file}").returncode == 0:
+        with step.installation.ledger.giving_up(missing_from=step.host.run("cat", file).stdout):
+            step.type(f"sed -Ei 's/{processes.QUEUE}/queue{step.rng.randrange(10 ** 6)}/g' {file}; lockstep configure apply --allow-deletion {file}")
 
 
 @command("cib commit", RARE)

@@ -13,7 +13,7 @@ REASONS = {
     "It is part of the setup, of another step or of the repair.": [
         "cluster: init invite", "configure: commit group clone", "cib: delete", "witness"],
     "It is another way to make a change that a step makes.": [
-        "configure: ms node monitor xml edit filter default-timeouts apply", "script: run", "cib: replace modify patch", "cluster: add copy",
+        "configure: ms node monitor xml edit filter default-timeouts", "script: run", "cib: replace modify patch", "cluster: add copy",
         "corosync: edit", "crm_master crm_failcount crm_shadow pacemakerd"],
     "It has no bearing on where resources run, or on who holds a lock.": [
         "configure: rsc_template tag alert role acl_target acl_group user schema upgrade", "cib: upgrade", "resource: trace untrace secret",
@@ -22,7 +22,7 @@ REASONS = {
     "It overrides a safety mechanism, like --force.": [
         "maintenance: action", "crm_node", "corosync-quorumtool corosync-cmapctl"],
     "It changes one node's key behind the cluster's back. The operator uses `cluster key`.": ["keygen corosync-keygen"],
-    "The checks know each service by its ID, and the repair knows its group.": ["configure: rename modgroup"],
+    "The repair knows most services by their IDs and groups. `configure apply` renames the other one.": ["configure: rename modgroup"],
     "It needs a database. Tests/chaos/postgresql types these commands.": ["postgresql: switchover restart rebuild promote"],
     "The hosts have fixed addresses. The other chaos tests change them.": ["cluster: address"],
     "It needs what these clusters lack: Pacemaker, containers, other sites, a second fence device, or an application for SAM or AMF.": [

@@ -5,24 +5,29 @@ import subprocess
 import threading
 import time
 
-from harness import read_file
+from harness import read_file, wait_until
 from harness.lab import CLIENTS, CLUSTER
 from harness.network import both_ways
 from harness.node import send_signal
 from operating import processes
-from operating.steps import DURATIONS, FREQUENT, USUAL, fault
+from operating.steps import COMMANDS, DURATIONS, FREQUENT, USUAL, fault
+
+# By how many seconds a clock may be fast.
+CLOCK_ERRORS = (-10800, -400, -20, 20, 400, 10800)
+# What the operator may type while a node is absent.
+CHANGES = ("configure apply", "configure apply", "resource param", "resource param", "resource unmanage", "resource cleanup", "resource stop", "node standby")
 
 
 def victim(step):
     """Returns the host to hit. Two faults in three wait until a start or a stop is in progress, and then hit its host."""
-    anyone, action = step.rng.choice(step.installation.hosts), step.rng.choice([None, "start", "stop"])
+    anyone, action = step.rng.choice(step.installation.nodes), step.rng.choice([None, "start", "stop"])
     restart = threading.Thread(target=step.installation.type, args=(step.host, step.fill("lockstep resource restart RESOURCE")), daemon=True)
     for attempt in range(40 if action else 0):
         if step.wait(0.3):
             break
         latest = {tuple(text.split()[:2]): text for _, text in step.installation.truth.log(time.monotonic() - 2)}
         if busy := sorted(node for (node, _), text in latest.items() if text.endswith(f" {action}")):
-            return next(host for host in step.installation.hosts if host.name == busy[0])
+            return next(host for host in step.installation.nodes if host.name == busy[0])
         if attempt == 5:  # The cluster is idle, so give it something to do.
             restart.start()
     return anyone
@@ -37,12 +42,25 @@ def last(step, what):
 
 def daemons(host):
     """The scheduler's process has the same name, but is a child of the daemon."""
-    return [pid for pid in host.pids() if read_file(f"/proc/{pid}/comm") == "lockstepd\n" and f"\nPPid:\t{host.pid}\n" in read_file(f"/proc/{pid}/status")]
+    return [pid for pid in host.pids()
+            if read_file(f"/proc/{pid}/comm") in ("lockstepd\n", "pacemaker-remot\n") and f"\nPPid:\t{host.pid}\n" in read_file(f"/proc/{pid}/status")]
+
+
+@contextlib.contextmanager
+def crashed(host):
+    """Kills the daemon, and keeps systemd from restarting it for the duration of a `with` block."""
+    with host.paused("init.scope"):
+        send_signal(daemons(host), signal.SIGKILL)
+        yield
+
+
+def is_lost(host, observer):
+    return observer.status().find(f"nodes/node[@name='{host.name}'][@unclean='true']") is not None
 
 
 @fault("power-loss")
 def power_loss(step):
-    hosts = [victim(step)] if step.rng.random() < 0.85 else step.installation.hosts
+    hosts = [victim(step)] if step.rng.random() < 0.85 else step.installation.nodes
     for host in hosts:
         host.power_off()
     last(step, f"no power at {' '.join(host.name for host in hosts)}")
@@ -71,7 +89,7 @@ def reboot(step):
 
 @fault("service-crash")
 def service_crash(step):
-    step.installation.type(step.target, step.fill("fuser --silent --kill /run/{PRIMITIVE|db.promoted}.pid"))
+    step.installation.type(step.rng.choice(step.installation.nodes), step.fill("fuser --silent --kill /run/{PRIMITIVE|db.promoted}.pid"))
 
 
 @fault("application-failure")
@@ -115,23 +133,47 @@ def daemon_pause(step):
 @fault("host-pause")
 def host_pause(step):
     """The watchdog keeps running. One that is paused with its host guarantees nothing; see docs/how-to/witness.md."""
-    def freeze(value):
-        with contextlib.suppress(OSError), open(f"{host.group.path}/system.slice/cgroup.freeze", "w", encoding="ascii") as file:
-            file.write(value)
+    with (host := victim(step)).paused():
+        last(step, f"all services of {host.name} are paused")
 
-    host = victim(step)
-    freeze("1")
-    last(step, f"all services of {host.name} are paused")
-    freeze("0")
+
+@fault("absence", FREQUENT)
+def absence(step):
+    """A member is paused, or its daemon is down, until it has been missed and the operator has changed something. Its BMC is too late."""
+    installation = step.installation
+    host = host if (host := victim(step)) in installation.hosts else step.target
+    step.host = step.rng.choice([other for other in installation.hosts if other is not host])
+    away, what = step.rng.choice([(host.paused(), "is paused"), (crashed(host), "has no daemon")])
+    with installation.unfenceable(host), away:
+        step.note(f"{host.name} {what}")
+        wait_until(10, lambda: is_lost(host, step.host) or step.wait(0.5))
+        # The command may wait for the absent node, or be followed by its opposite.
+        change = threading.Thread(target=COMMANDS[step.rng.choice(CHANGES)].act, args=[step], daemon=True)
+        change.start()
+        change.join(3)
+        step.note(f"over: {host.name} {what}")
+    change.join()
+
+
+@fault("clock-step")
+def clock_step(step):
+    step.installation.set_clock(step.target, step.rng.choice(CLOCK_ERRORS))
+
+
+def draw_conditions(step):
+    """Sets what lasts until the next repair: the error of each member's clock, and how soon failures expire."""
+    step.type("lockstep configure rsc_defaults failure-timeout={2s|5s|5min|1h}")
+    for host in step.installation.hosts:
+        step.installation.set_clock(host, step.rng.choice([0, step.rng.choice(CLOCK_ERRORS)]))
 
 
 @fault("partition", FREQUENT)
 def partition(step):
     """Cuts a host off from the other nodes. Half of the time, the witness or the fence devices are behind the same switch."""
     installation, host, is_total = step.installation, victim(step), step.rng.random() < 0.5
-    others = [other.name for other in installation.hosts + installation.lab.outsiders * is_total if other is not host]
+    others = [other.name for other in installation.nodes + installation.lab.outsiders * (is_total and not host.bmc) if other is not host]
     with contextlib.ExitStack() as outage:
-        for other in installation.hosts if is_total and host.bmc else []:
+        for other in installation.nodes if is_total and host.bmc else []:
             outage.enter_context(other.bmc.unreachable())
         outage.enter_context(installation.network.dropping(both_ways([host.name], others), links=[CLUSTER, CLIENTS]))
         last(step, f"{host.name} is cut off from {' '.join(others)}{', and no BMC answers' * bool(is_total and host.bmc)}")
@@ -139,12 +181,12 @@ def partition(step):
 
 @fault("one-way-cut")
 def one_way_cut(step):
-    sender, receiver = (host.name for host in step.rng.sample(step.installation.hosts, 2))
+    sender, receiver = (host.name for host in step.rng.sample(step.installation.nodes, 2))
     with step.installation.network.dropping([(sender, receiver)], links=[CLUSTER, CLIENTS]):
         last(step, f"{receiver} does not hear {sender}")
 
 
-@fault("fence-device-outage", USUAL, ("device",))
+@fault("fence-device-outage", USUAL, ("device", "remote"))
 def fence_device_outage(step):
     with step.target.bmc.unreachable():
         last(step, f"the BMC of {step.target.name} does not answer")

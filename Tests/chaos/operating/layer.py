@@ -1,10 +1,13 @@
-"""What the operator's hosts have besides Lockstep: the agent, SSH, a watchdog device, and releases to upgrade to."""
+"""What the operator's hosts have besides Lockstep: the agent, SSH, a watchdog device, a clock of their own, and releases to upgrade to."""
 import os
 
 from harness import HARNESS, REPOSITORY, write_file
 from harness.layer import Layer
 
+CLOCK = "/usr/lib/wall_clock.so"
 AGENT = "/usr/lib/ocf/resource.d/chaos/Process"
+# The name of the remote node, if there is one.
+REMOTE = "r1"
 SCRIPTS = {
     # The stand-in does not use the network, so this makes it fail in a partition.
     "/usr/local/bin/ssh": """
@@ -32,13 +35,13 @@ UNITS = {
         ExecStart=/usr/local/bin/fake-ssh --serve
         """,
     "multi-user.target.d/host.conf": "[Unit]\nWants=host.service",
-    "lockstepd.service.d/test.conf": """
+    "lockstepd.service.d/test.conf": f"""
         [Unit]
         After=host.service
         [Service]
-        Environment=LD_PRELOAD=/usr/lib/watchdog-driver.so
+        Environment="LD_PRELOAD=/usr/lib/watchdog-driver.so {CLOCK}" CHAOS_CLOCK=/run/lab/%H/clock
         StandardOutput=file:/run/lab/%H/log
-        ExecStopPost=/bin/echo "warning: the daemon ended: ${EXIT_CODE} ${EXIT_STATUS}"
+        ExecStopPost=/bin/echo "warning: the daemon ended: ${{EXIT_CODE}} ${{EXIT_STATUS}}"
         """,
 }
 
@@ -47,7 +50,10 @@ def build(directory, names):
     """Returns the `Layer` for hosts with the given names, in the order of their addresses."""
     layer = Layer(directory)
     layer.install_lockstep("node", "names", "witness")
+    if REMOTE in names:
+        layer.install_pacemaker_remote()
     layer.prepare_for_systemd()
+    layer.compile(f"{REPOSITORY}/Tests/chaos/programs/wall_clock.c", CLOCK, "-shared", "-fPIC")
     layer.compile(f"{REPOSITORY}/Tests/chaos/programs/process_service.c", AGENT)
     layer.compile(f"{HARNESS}/watchdog-driver.c", "/usr/lib/watchdog-driver.so", "-shared", "-fPIC")
     layer.add(f"{REPOSITORY}/Tests/integration/programs/fake-ssh.py", "/usr/local/bin/fake-ssh")

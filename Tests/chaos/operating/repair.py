@@ -1,10 +1,11 @@
 """After each round, the operator repairs everything by safe means. The cluster must then have kept its promises, and run all resources."""
+import re
 import time
 
 from harness import wait_until
-from operating import membership, processes
+from operating import membership, processes, reports
 
-# How many seconds each of the two phases of a repair may take.
+# How many seconds each phase of a repair may take.
 LIMIT = 150
 # The settings with which the operator may have kept a resource from running, and its notes.
 OBSTACLES = ["maintenance-mode", "maintenance", "is-managed", "standby", "target-role", "stop-all-resources", "shutdown-lock"]
@@ -19,6 +20,8 @@ def repair(installation):
         return
     first = installation.hosts[0]
     installation.timeline.note("operator", "the faults have ended, and the repair begins")
+    for host in installation.hosts:
+        installation.set_clock(host, 0)
     if not _persist(installation, _reunite, _absent, "the nodes did not reunite"):
         return
     installation.type(first, "lockstep cluster upgrade --abort --timeout 20")
@@ -26,12 +29,32 @@ def repair(installation):
     if cib := next((result.stdout for result in cibs if result.returncode == 0), None):
         for moment, text in installation.ledger.settle(cib):
             installation.violations.add(text, moment)
+    # A cleanup, or a new configuration, could correct what the cluster has got wrong.
+    _remove_obstacles(installation)
+    check_reports(installation)
     start_resources(installation)
 
 
 def start_resources(installation):
     """Configures the resources, removes whatever keeps them from running, and records a violation unless they run."""
     _persist(installation, _release, _trouble, "the cluster did not recover")
+    check_reports(installation)
+
+
+def check_reports(installation, patience=30):
+    """Records a violation if the cluster has been idle for `patience` seconds, and still reports something untrue."""
+    began = quiet_since = time.monotonic()
+    while not installation.has_failed() and time.monotonic() < began + LIMIT + patience:
+        if _absent(installation):
+            _remove_obstacles(installation)
+            quiet_since = time.monotonic()
+        elif _is_busy(installation):
+            quiet_since = time.monotonic()
+        elif not (untruths := reports.untruths(installation)):
+            return
+        elif time.monotonic() > quiet_since + patience:
+            installation.violations.add(f"the cluster has been idle for {patience} s, but {'; '.join(untruths)}")
+        time.sleep(1)
 
 
 def _persist(installation, remedy, problem, failure):
@@ -50,6 +73,8 @@ def _reunite(installation):
     for host in installation.lab.outsiders + installation.hosts:
         host.waits_in_firmware = False
         host.power_on()
+    if installation.remote:
+        installation.remote.run("systemctl", "start", "--no-block", "pacemaker_remote")
     for host in installation.members():
         wait_until(20, lambda: host.run("systemctl", "is-active", "host.service").returncode == 0, 0.3)
         if host.run("cmp", "/usr/sbin/lockstepd", "/usr/sbin/lockstepd.good").returncode != 0:
@@ -86,17 +111,29 @@ def _absent(installation, hosts=None):
     return None
 
 
-def _release(installation):
+def _is_busy(installation):
+    return installation.hosts[0].run("crm_resource", "--wait", "--timeout", "2s").returncode != 0
+
+
+def _remove_obstacles(installation):
     if _absent(installation):
         _reunite(installation)
     first = installation.hosts[0]
     installation.type(first, f"lockstep {installation.fencing_setup}")
     installation.type(first, "lockstep cluster upgrade --abort --timeout 20")
     installation.type(first, f'lockstep cib delete --all --xpath "{LEFTOVERS}"')
-    installation.type(first, "lockstep configure load update -", text=processes.configuration())
+    installation.type(first, "lockstep node online --all")
+
+
+def _release(installation):
+    _remove_obstacles(installation)
+    first = installation.hosts[0]
+    has_queue = re.search(f"primitive {processes.QUEUE}", first.run("lockstep", "configure", "show").stdout)
+    installation.type(first, "lockstep configure load update -", text=processes.configuration(has_queue, installation.remote))
+    installation.type(first, f"lockstep notify add --id client {installation.inbox.url}")
     for host in installation.hosts:
         installation.type(host, f"attrd_updater --name {processes.ATTRIBUTE} --update 100")
-    installation.type(first, "lockstep node online --all; lockstep resource cleanup")
+    installation.type(first, "lockstep resource cleanup")
     if first.run("lockstep", "configure", "show", "app").returncode != 0:
         for host in installation.hosts:
             installation.type(host, f"echo >{processes.SETTINGS}")
@@ -108,7 +145,9 @@ def _trouble(installation):
         return problem
     if not installation.address_holders():
         return "the address of app is on no node"
-    if installation.hosts[0].run("crm_resource", "--wait", "--timeout", "2s").returncode != 0:
+    if installation.remote and installation.hosts[0].status().find("nodes/node[@type='remote'][@online='true']") is None:
+        return "the remote node is offline"
+    if _is_busy(installation):
         return "the cluster is still busy"
     for host in installation.hosts:
         if host.run("lockstep", "lock", "--wait", "2", "job", "--", "true", limit=10).returncode != 0:

@@ -1,11 +1,12 @@
-"""Tests of the checks themselves. Each breaks a guarantee behind the cluster's back, and returns words that the violation must contain."""
+"""Tests of the checks themselves. Each breaks a guarantee behind the cluster's back, and returns a pattern that the violation must match."""
+import re
 import signal
-import threading
+import time
 
 from harness import wait_until
 from harness.lab import SERVICE_ADDRESS
 from harness.node import send_signal
-from operating import commands, faults, layer, repair
+from operating import commands, drills, faults, layer, repair
 from operating.steps import Step
 
 
@@ -36,7 +37,7 @@ def second_address(installation):
 
 
 def lost_change(installation):
-    step = Step(installation, 0, threading.Event())
+    step = Step(installation, 0)
     commands.set_default(step)
     step.type("lockstep configure rsc_defaults --delete note-1")
     repair.repair(installation)
@@ -58,21 +59,76 @@ def no_recovery(installation):
     installation.hosts[0].sh("lockstep configure location nowhere mail rule -inf: defined '#uname'")
     wait_until(60, lambda: "mail" not in installation.truth.active())
     repair.LIMIT = 0
-    repair.repair(installation)
+    repair.start_resources(installation)
     return "mail is on no node"
+
+
+def _by_hand(installation, name, *actions):
+    """Calls the agent where the service is running, with another parameter than the configured one."""
+    host = next(host for host in installation.hosts if name in installation.truth.active_on(host.name))
+    for action in actions:
+        host.run("sh", "-c", f"OCF_RESOURCE_INSTANCE={name} OCF_RESKEY_duration=1000 {layer.AGENT} {action}")
+
+
+def _unwatched(installation, is_on=True):
+    installation.hosts[0].run("lockstep", "--wait", "maintenance", "on" if is_on else "off")
+
+
+def untrue_status(installation):
+    _unwatched(installation)
+    _by_hand(installation, "mail", "stop")
+    _by_hand(installation, "web", "stop", "start")
+    installation.hosts[0].run("sh", "-c", f"OCF_RESOURCE_INSTANCE=stranger {layer.AGENT} start")
+    repair.check_reports(installation, patience=0)
+    _by_hand(installation, "stranger", "stop")
+    return "mail does not run, although.*stranger runs on n1 and the status does not.*the status shows mail.*web runs on n. with duration=1000"
+
+
+def _drill(installation, act, survivors=lambda services: services):
+    def kind(step, client, _):
+        act()
+        return drills.Drill("a test", survivors(client.services))
+
+    drills.perform(Step(installation, 0), kind, limit=10)
+
+
+def unreported_outage(installation):
+    _unwatched(installation)
+    _drill(installation, lambda: _by_hand(installation, "web", "stop", "start"))
+    return "the history of n1 omits that web was down.*the notification omits that web was down"
+
+
+def understated_outage(installation):
+    def act():
+        _by_hand(installation, "address", "stop")
+        time.sleep(10)
+        _unwatched(installation, is_on=False)
+
+    _unwatched(installation)
+    _drill(installation, act)
+    return "the history of n1 says that address was down for .* but the client saw"
+
+
+def wrong_prediction(installation):
+    _unwatched(installation)
+    _drill(installation, lambda: _by_hand(installation, "web", "stop"), lambda services: services - {"mail"})
+    return "mail runs, although its loss was predicted; web does not run, although it should survive"
 
 
 def run(installation):
     """Returns whether every check has noticed its violation. The tests that leave the cluster damaged come last."""
     def is_noticed():
         installation.has_failed()
-        return any(words in violation.text for violation in installation.violations.entries)
+        return next((each.text for each in installation.violations.entries if re.search(words, each.text)), None)
 
-    for test in (job_without_lock, interrupted_start, second_address, logged_invariant, lost_change, no_recovery, jammed_watchdog, crashed_daemon):
+    reports = (untrue_status, unreported_outage, understated_outage, wrong_prediction)
+    for test in (*reports, job_without_lock, second_address, logged_invariant, lost_change, no_recovery, interrupted_start, jammed_watchdog, crashed_daemon):
         words = test(installation)
         if not wait_until(60, is_noticed, 0.3):
-            print(f"FAILED   {test.__name__}: no violation contains \"{words}\"")
+            print(f"FAILED   {test.__name__}: no violation matches \"{words}\": {[each.text for each in installation.violations.entries]}")
             return False
-        print(f"noticed  {test.__name__}: {next(each.text for each in installation.violations.entries if words in each.text)}", flush=True)
+        print(f"noticed  {test.__name__}: {is_noticed()}", flush=True)
         installation.violations.entries.clear()
+        if test in reports:
+            repair.start_resources(installation)
     return True

@@ -52,11 +52,12 @@ class Step:
     `host` is where a command is typed, and `target` is the host that it names. They may be the same.
     """
 
-    def __init__(self, installation, seed, ending):
-        self.installation, self.rng, self._ending = installation, random.Random(seed), ending
+    def __init__(self, installation, seed, ending=None):
+        self.installation, self.rng, self._ending = installation, random.Random(seed), ending or threading.Event()
         self._names = {"RESOURCE": self.rng.choice(processes.RESOURCES), "PRIMITIVE": self.rng.choice(processes.SINGLE)}
         other = next(host for host in self.choose_host() if host is not self.host)
         self.target = other if self.rng.random() < 0.7 else self.host
+        self._names["ANYWHERE"] = (installation.remote if self.rng.random() < 0.4 and installation.remote else self.target).name
 
     def choose_host(self):
         """Sets `host`, and returns all hosts in random order. Nobody can type on a host that is off, and nobody would on one that was removed."""
@@ -66,7 +67,10 @@ class Step:
         return hosts
 
     def fill(self, template):
-        """Replaces NODE, RESOURCE and PRIMITIVE with this step's names, and each {ONE|OTHER} with one of its alternatives."""
+        """Replaces NODE, RESOURCE and PRIMITIVE with this step's names, and each {ONE|OTHER} with one of its alternatives.
+
+        ANYWHERE is like NODE, but may be the remote node.
+        """
         text = re.sub(r"\{(.*?)\}", lambda match: self.rng.choice(match[1].split("|")), template)
         for word, name in (self._names | {"NODE": self.target.name}).items():
             text = text.replace(word, name)

@@ -2,6 +2,7 @@
 //
 // Every process that starts or provides NAME holds a kernel lock on `active/NAME@NODE`, so the mark disappears exactly when the last of them ends,
 // however it ends. As with mount or pg_ctl, the slow part of a start or stop is a child of the agent, which goes on if only the agent is killed.
+// A process that is ready for clients also locks `serving/NAME@NODE`, which contains the parameter that it was started with.
 #define _GNU_SOURCE
 #include "ground_truth.h"
 #include <signal.h>
@@ -20,20 +21,27 @@ static const char *metadata =
 
 static char node[64];
 
-static int open_mark(const char *name, const char *host) {
+static int open_mark(const char *kind, const char *name, const char *host) {
     char path[900];
-    snprintf(path, sizeof path, "%s/active/%s@%s", truth, name, host);
+    snprintf(path, sizeof path, "%s/%s/%s@%s", truth, kind, name, host);
     return open(path, O_RDWR | O_CREAT, 0644);
 }
 
 // Marks NAME as held by this process and its children. Of two nodes that do so at once, at least one sees the other.
 static void hold(const char *name, int is_exclusive) {
-    fcntl(open_mark(name, node), F_OFD_SETLK, &(struct flock){.l_type = F_RDLCK});
-    for (char other[] = "n1"; is_exclusive && other[1] <= '3'; other[1]++) {
+    fcntl(open_mark("active", name, node), F_OFD_SETLK, &(struct flock){.l_type = F_RDLCK});
+    for (const char **each = (const char *[]){"n1", "n2", "n3", "r1", NULL}; is_exclusive && *each; each++) {
+        const char *other = *each;
         struct flock lock = {.l_type = F_WRLCK};
-        if (strcmp(other, node) != 0 && fcntl(open_mark(name, other), F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK)
+        if (strcmp(other, node) != 0 && fcntl(open_mark("active", name, other), F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK)
             report("VIOLATION %s starts on %s while it is active on %s", name, node, other);
     }
+}
+
+static void welcome_clients(const char *name, int duration) {
+    int mark = open_mark("serving", name, node);
+    dprintf(mark, "%-10d", duration);
+    fcntl(mark, F_OFD_SETLK, &(struct flock){.l_type = F_RDLCK});
 }
 
 static int open_pid_file(const char *name) {
@@ -51,10 +59,11 @@ static pid_t server(const char *name) {
     return lock.l_type == F_UNLCK ? 0 : lock.l_pid;
 }
 
-static void serve(const char *name) {
+static void serve(const char *name, int duration) {
     setsid();
     for (int stream = 0, nowhere = open("/dev/null", O_RDWR); stream < 3; stream++) dup2(nowhere, stream);
     if (fcntl(open_pid_file(name), F_SETLK, &(struct flock){.l_type = F_WRLCK}) != 0) _exit(0);
+    welcome_clients(name, duration);
     for (;;) pause();
 }
 
@@ -69,7 +78,7 @@ static int start(const char *name, int duration, int is_exclusive) {
     report("%s %s start", node, name);
     hold(name, is_exclusive);
     pause_for(duration);
-    if (fork() == 0) serve(name);
+    if (fork() == 0) serve(name, duration);
     for (int tries = 0; tries < 1000 && !server(name); tries++) pause_for(10);
     report("%s %s up", node, name);
     _exit(0);
@@ -94,6 +103,7 @@ static int run_job(const char *name, int duration) {
     signal(SIGTERM, ignore);
     report("%s %s up", node, name);
     hold(name, 1);
+    welcome_clients(name, duration);
     if (usleep((useconds_t)duration * 1000) != 0) pause_for(1000);
     report("%s %s down", node, name);
     return SUCCESS;
