@@ -75,14 +75,12 @@ def predicted_survivors(step, client, includes_bmc=False, **loss):
 
 
 def service_crash(step, client, _):
-    name, node = step.rng.choice(sorted(place for place in step.installation.truth.serving() if place[0] not in ("app", "db", "job")))
-    step.installation.type(next(host for host in step.installation.nodes if host.name == node), f"fuser --silent --kill /run/{name}.pid")
-    wait_until(5, lambda: client.downtimes)
-    return Drill(f"the crash of {name} on {node}", client.services, unnoticed=11)
+    name, host = faults.service_crash(step)
+    return Drill(f"the crash of {name} on {host.name}", client.services, unnoticed=11)
 
 
 def power_loss(step, client, _):
-    host = step.rng.choice(step.installation.nodes)
+    _, host = faults.any_service(step)
     if host is step.installation.remote:  # `check survive` does not simulate this.
         drill = Drill(f"a power loss of {host.name}", client.services, unnoticed=45)
     else:
@@ -92,9 +90,10 @@ def power_loss(step, client, _):
 
 
 def pulled_power_cord(step, client, until_end):
-    drill = Drill(f"a power loss of {step.target.name} and its BMC", predicted_survivors(step, client, True, node=step.target.name))
-    until_end.enter_context(step.installation.unfenceable(step.target))
-    step.target.power_off()
+    host = host if (host := faults.any_service(step)[1]) in step.installation.hosts else step.target
+    drill = Drill(f"a power loss of {host.name} and its BMC", predicted_survivors(step, client, includes_bmc=True, node=host.name))
+    until_end.enter_context(step.installation.unfenceable(host))
+    host.power_off()
     return drill
 
 

@@ -1,4 +1,5 @@
 """The faults that happen while the operator works. Each ends by itself, at the end of the round at the latest."""
+import concurrent.futures
 import contextlib
 import signal
 import subprocess
@@ -15,7 +16,7 @@ from operating.steps import COMMANDS, DURATIONS, FREQUENT, USUAL, fault
 # By how many seconds a clock may be fast.
 CLOCK_ERRORS = (-10800, -400, -20, 20, 400, 10800)
 # What the operator may type while a node is absent.
-CHANGES = ("configure apply", "configure apply", "resource param", "resource param", "resource unmanage", "resource cleanup", "resource stop", "node standby")
+CHANGES = ("configure apply", "resource param", "resource unmanage", "resource cleanup", "resource stop", "node standby")
 
 
 def victim(step):
@@ -87,9 +88,18 @@ def reboot(step):
     step.installation.type(victim(step), "systemctl start --no-block --job-mode=replace-irreversibly reboot.target")
 
 
-@fault("service-crash")
+def any_service(step):
+    """Returns the name and the host of a running service of the test's agent, or of one that does not exist if none is running."""
+    places = sorted(place for place in step.installation.truth.serving() if place[0] not in ("app", "db", "job"))
+    name, node = step.rng.choice(places or [("none", step.target.name)])
+    return name, next(host for host in step.installation.nodes if host.name == node)
+
+
+@fault("service-crash", FREQUENT)
 def service_crash(step):
-    step.installation.type(step.rng.choice(step.installation.nodes), step.fill("fuser --silent --kill /run/{PRIMITIVE|db.promoted}.pid"))
+    name, host = any_service(step)
+    step.installation.type(host, f"fuser --silent --kill /run/{name}.pid")
+    return name, host
 
 
 @fault("application-failure")
@@ -141,18 +151,18 @@ def host_pause(step):
 def absence(step):
     """A member is paused, or its daemon is down, until it has been missed and the operator has changed something. Its BMC is too late."""
     installation = step.installation
-    host = host if (host := victim(step)) in installation.hosts else step.target
-    step.host = step.rng.choice([other for other in installation.hosts if other is not host])
+    host = host if (host := step.rng.choice([victim, lambda _: any_service(step)[1]])(step)) in installation.hosts else step.target
+    observer = step.rng.choice([other for other in installation.hosts if other is not host])
     away, what = step.rng.choice([(host.paused(), "is paused"), (crashed(host), "has no daemon")])
-    with installation.unfenceable(host), away:
+    with concurrent.futures.ThreadPoolExecutor() as operators, installation.unfenceable(host), away:
         step.note(f"{host.name} {what}")
-        wait_until(10, lambda: is_lost(host, step.host) or step.wait(0.5))
-        # The command may wait for the absent node, or be followed by its opposite.
-        change = threading.Thread(target=COMMANDS[step.rng.choice(CHANGES)].act, args=[step], daemon=True)
-        change.start()
-        change.join(3)
+        wait_until(10, lambda: is_lost(host, observer) or step.wait(0.5))
+        changes = [operators.submit(COMMANDS[name].act, step.another(observer)) for name in step.rng.sample(CHANGES, 3)]
+        # A command may wait for the absent node, or be followed by its opposite.
+        concurrent.futures.wait(changes, timeout=4)
         step.note(f"over: {host.name} {what}")
-    change.join()
+    for change in changes:
+        change.result()
 
 
 @fault("clock-step")
@@ -161,7 +171,7 @@ def clock_step(step):
 
 
 def draw_conditions(step):
-    """Sets what lasts until the next repair: the error of each member's clock, and how soon failures expire."""
+    """Sets the error of each member's clock, and how soon failures expire."""
     step.type("lockstep configure rsc_defaults failure-timeout={2s|5s|5min|1h}")
     for host in step.installation.hosts:
         step.installation.set_clock(host, step.rng.choice([0, step.rng.choice(CLOCK_ERRORS)]))

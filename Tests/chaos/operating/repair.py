@@ -20,7 +20,7 @@ def repair(installation):
         return
     first = installation.hosts[0]
     installation.timeline.note("operator", "the faults have ended, and the repair begins")
-    for host in installation.hosts:
+    for host in installation.hosts if installation.removed else []:  # Otherwise the invitation may have expired.
         installation.set_clock(host, 0)
     if not _persist(installation, _reunite, _absent, "the nodes did not reunite"):
         return
