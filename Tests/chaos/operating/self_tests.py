@@ -6,7 +6,7 @@ import time
 from harness import wait_until
 from harness.lab import SERVICE_ADDRESS
 from harness.node import send_signal
-from operating import commands, drills, faults, layer, repair
+from operating import commands, drills, faults, layer, processes, repair
 from operating.steps import Step
 
 
@@ -63,11 +63,12 @@ def no_recovery(installation):
     return "mail is on no node"
 
 
-def _by_hand(installation, name, *actions):
-    """Calls the agent where the service is running, with another parameter than the configured one."""
+def _by_hand(installation, name, *actions, duration=None):
+    """Calls the agent where the service is running."""
+    duration = duration or processes.DURATIONS.get(name, 100)
     host = next(host for host in installation.hosts if name in installation.truth.active_on(host.name))
     for action in actions:
-        host.run("sh", "-c", f"OCF_RESOURCE_INSTANCE={name} OCF_RESKEY_duration=1000 {layer.AGENT} {action}")
+        host.run("sh", "-c", f"OCF_RESOURCE_INSTANCE={name} OCF_RESKEY_duration={duration} {layer.AGENT} {action}")
 
 
 def _unwatched(installation, is_on=True):
@@ -77,10 +78,11 @@ def _unwatched(installation, is_on=True):
 def untrue_status(installation):
     _unwatched(installation)
     _by_hand(installation, "mail", "stop")
-    _by_hand(installation, "web", "stop", "start")
+    _by_hand(installation, "web", "stop", "start", duration=1000)
     installation.hosts[0].run("sh", "-c", f"OCF_RESOURCE_INSTANCE=stranger {layer.AGENT} start")
     repair.check_reports(installation, patience=0)
-    _by_hand(installation, "stranger", "stop")
+    for name in ("stranger", "web"):
+        _by_hand(installation, name, "stop")
     return "mail does not run, although.*stranger runs on n1 and the status does not.*the status shows mail.*web runs on n. with duration=1000"
 
 
