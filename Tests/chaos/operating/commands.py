@@ -56,7 +56,6 @@ PLAIN = {
     "resource cleanup": (USUAL, "{|RESOURCE|RESOURCE NODE}"),
     "resource refresh": (USUAL, "{|RESOURCE|RESOURCE NODE}"),
     "resource manage": (USUAL, "RESOURCE"),
-    "resource unmanage": (FREQUENT, "RESOURCE -> resource manage RESOURCE"),
     "resource maintenance": (FREQUENT, "RESOURCE on -> resource maintenance RESOURCE off"),
     "resource failcount": (RARE, "PRIMITIVE {set NODE 5 monitor 10|delete NODE}"),
     "resource param": (USUAL, "PRIMITIVE set duration {200|3000|6000|30000}"),
@@ -133,6 +132,18 @@ def run_jobs(step):
     job = step.fill("lockstep lock --wait 20 job -- /usr/lib/ocf/resource.d/chaos/Process --job job {1000|5000|15000}")
     for host in step.installation.members():
         step.installation.type(host, f"systemd-run --quiet --collect {job}")
+
+
+@command("resource unmanage", FREQUENT)
+def work_by_hand(step):
+    """Half of the time, the operator then stops the service, and leaves it to the cluster to start it again."""
+    step.type("lockstep resource unmanage RESOURCE")
+    name = step.fill("RESOURCE").replace("site", "web").replace("dbs", "db.promoted")
+    for host in step.installation.nodes if step.rng.random() < 0.5 and name != "app" else []:
+        step.installation.type(host, f"fuser --silent --kill /run/{name}.pid || true")
+    if not step.wait(step.rng.choice(DURATIONS)):
+        step.choose_host()
+        step.type("lockstep resource manage RESOURCE")
 
 
 @command("fencing setup")

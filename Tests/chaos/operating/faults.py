@@ -1,5 +1,4 @@
 """The faults that happen while the operator works. Each ends by itself, at the end of the round at the latest."""
-import concurrent.futures
 import contextlib
 import signal
 import subprocess
@@ -10,13 +9,13 @@ from harness import read_file, wait_until
 from harness.lab import CLIENTS, CLUSTER
 from harness.network import both_ways
 from harness.node import send_signal
-from operating import processes
-from operating.steps import COMMANDS, DURATIONS, FREQUENT, USUAL, fault
+from operating import commands, processes
+from operating.steps import DURATIONS, FREQUENT, USUAL, fault
 
 # By how many seconds a clock may be fast.
 CLOCK_ERRORS = (-10800, -400, -20, 20, 400, 10800)
-# What the operator may type while a node is absent.
-CHANGES = ("configure apply", "resource param", "resource unmanage", "resource cleanup", "resource stop", "node standby")
+# What the operator may type while a node is absent, besides a rename.
+CHANGES = ("resource param PRIMITIVE set duration {400|2000}", "resource {unmanage|cleanup|stop} RESOURCE", "node {standby|maintenance} ANYWHERE")
 
 
 def victim(step):
@@ -152,17 +151,15 @@ def absence(step):
     """A member is paused, or its daemon is down, until it has been missed and the operator has changed something. Its BMC is too late."""
     installation = step.installation
     host = host if (host := step.rng.choice([victim, lambda _: any_service(step)[1]])(step)) in installation.hosts else step.target
-    observer = step.rng.choice([other for other in installation.hosts if other is not host])
+    step.host = step.rng.choice([other for other in installation.hosts if other is not host])
     away, what = step.rng.choice([(host.paused(), "is paused"), (crashed(host), "has no daemon")])
-    with concurrent.futures.ThreadPoolExecutor() as operators, installation.unfenceable(host), away:
+    with installation.unfenceable(host), away:
         step.note(f"{host.name} {what}")
-        wait_until(10, lambda: is_lost(host, observer) or step.wait(0.5))
-        changes = [operators.submit(COMMANDS[name].act, step.another(observer)) for name in step.rng.sample(CHANGES, 3)]
-        # A command may wait for the absent node, or be followed by its opposite.
-        concurrent.futures.wait(changes, timeout=4)
+        wait_until(10, lambda: is_lost(host, step.host) or step.wait(0.5))
+        if step.rng.random() < 0.5:
+            commands.rename(step)
+        step.type(f"lockstep {step.rng.choice(CHANGES)}")
         step.note(f"over: {host.name} {what}")
-    for change in changes:
-        change.result()
 
 
 @fault("clock-step")

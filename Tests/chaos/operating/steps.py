@@ -66,12 +66,6 @@ class Step:
         self.host = min(hosts, key=lambda host: (host in installation.removed, not host.pid, wants_daemon and not installation.has_daemon(host)))
         return hosts
 
-    def another(self, host):
-        """Returns a further step of the same round, whose commands are typed on that host."""
-        step = Step(self.installation, self.rng.random(), self._ending)
-        step.host = host
-        return step
-
     def fill(self, template):
         """Replaces NODE, RESOURCE and PRIMITIVE with this step's names, and each {ONE|OTHER} with one of its alternatives.
 
