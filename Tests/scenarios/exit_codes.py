@@ -4,7 +4,7 @@ from scenario import Scenario, is_chosen
 # Source: OCF Resource Agent API 1.1, "Exit Status Codes".
 RESULTS = [*range(10), 190, 191, "hang"]
 # The scenarios in which the calls may differ, by the name under which docs/reference/differences.md explains that.
-DIFFERENCES = {"unimplemented-reload": ["*-reload-3"], "fenced-failure": ["*-stop-6"], "fenced-member": ["promotable-stop-*"],
+DIFFERENCES = {"unimplemented-reload": ["*-reload-3"], "fenced-failure": ["*-stop-6"],
                "degraded-action": ["promotable-start-190", "promotable-promote-190"]}
 AGENT = "primitive a ocf:lab:service params colour=red op monitor interval=1s"
 SHAPES = {

@@ -18,6 +18,7 @@ struct ActiveController: Sendable {
     /// Starts the actions of transitions. The same dispatcher is kept from one transition to the next, because a
     /// recurring monitor that an earlier transition started can still report results.
     private var dispatcher = ActionDispatcher()
+    private var owedNotifications = OwedNotifications()
     private var retries = FailureRetries()
     private var hasAnnouncedRetries = false
 
@@ -77,6 +78,7 @@ struct ActiveController: Sendable {
         } else if scheduler.isIdle, transition?.replacedRuns.isEmpty ?? true, !dispatcher.awaitsEndOfFencing {
             activity = .idle
             if let run = transition.take()?.run, !run.graph.actions.isEmpty {
+                owedNotifications.collect(from: run)
                 effects.append(.publish(.transitionFinished(id: run.id)))
                 effects.append(.report(.info, "transition \(run.id) is complete"))
             }
@@ -138,7 +140,7 @@ struct ActiveController: Sendable {
     /// - If the new graph contains the same operation, that operation is not started again.
     /// - Actions that waited for such a running operation in the old graph also wait for it in the new graph.
     ///
-    /// The controller makes no other change to the scheduler's graph.
+    /// The controller also adds the `OwedNotifications`. It makes no other change to the scheduler's graph.
     private mutating func begin(
         _ graph: TransitionGraph, id: Int, after finished: SchedulerTrigger.PendingRun, in context: Context
     ) {
@@ -159,6 +161,8 @@ struct ActiveController: Sendable {
                     .init(action: $0, later: operationsThatWait(for: entry, context.dependencies))
                 }
             })
+        if let run = transition?.run { owedNotifications.collect(from: run) }
+        owedNotifications.add(to: &graph, in: context)
         // A result that the new graph does not account for needs another scheduler run.
         var stale = finished.changedComponents
         for entry in finished.completed where takenOver.action(entry.transitionKey) == nil {

@@ -35,8 +35,7 @@ struct TransitionRun: Sendable {
     private var readyCount = 0
     /// The IDs of the graph's clone post-notifications. Once the operation that a post-notification reports has
     /// happened, the notification must be sent even if the transition is aborted. Empty if no clone uses notifications.
-    /// It includes the actions that lead from a fencing to the notifications about the instances that it has ended.
-    private var postNotifications: Set<TransitionGraph.ActionID>
+    private let postNotifications: Set<TransitionGraph.ActionID>
     /// The indices of the post-notifications that have become ready.
     private var dueNotifications: [Int] = []
     /// The clone post-notifications that report a failed operation, as indices into the graph's actions. When one of
@@ -67,15 +66,6 @@ struct TransitionRun: Sendable {
         postNotifications = Set(
             graph.synapses.lazy.filter { $0.priority >= Self.postNotifyPriority }.flatMap(\.actions))
         synapseActions = graph.synapses.map { $0.actions.compactMap { indices[$0] } }
-        if !postNotifications.isEmpty {
-            let fencings = graph.actions.filter { $0.operation == "stonith" && !$0.downedNodes.isEmpty }
-            postNotifications.formUnion(actions(after: fencings.map(\.id), through: \.onlyAnnouncesEnd).map(\.id))
-            // Those also wait for the pseudo-actions after a pre-notification, which may end after the fencing.
-            for action in graph.actions
-            where !fencings.isEmpty && action.operation != "notify" && action.onlyAnnouncesEnd {
-                postNotifications.insert(action.id)
-            }
-        }
         for synapse in graph.synapses.indices where openInputs[synapse] == 0 { open(synapse) }
     }
 
@@ -104,22 +94,15 @@ struct TransitionRun: Sendable {
 
     /// Returns the resource operations that wait for an action, directly or indirectly.
     func operations(after action: TransitionGraph.ActionID) -> [TransitionGraph.Action] {
-        actions(after: [action]) { _ in true }.filter { $0.kind == .resource }
-    }
-
-    /// Returns the accepted actions that wait for one of `first`, directly or through other accepted actions.
-    private func actions(
-        after first: [TransitionGraph.ActionID], through isAccepted: (TransitionGraph.Action) -> Bool
-    ) -> [TransitionGraph.Action] {
+        guard let index = indices[action] else { return [] }
         var isFound = Array(repeating: false, count: states.count)
-        var waiting = first.compactMap { indices[$0] }
+        var waiting = [index]
         var found: [TransitionGraph.Action] = []
         while let index = waiting.popLast() {
             for later in dependents[index].lazy.flatMap({ synapseActions[$0] }) where !isFound[later] {
                 isFound[later] = true
-                guard isAccepted(graph.actions[later]) else { continue }
                 waiting.append(later)
-                found.append(graph.actions[later])
+                if graph.actions[later].kind == .resource { found.append(graph.actions[later]) }
             }
         }
         return found
@@ -267,12 +250,6 @@ extension TransitionRun {
 
 extension TransitionGraph.Action {
     fileprivate var isMigration: Bool { operation == "migrate_to" || operation == "migrate_from" }
-
-    /// Whether this is a pseudo-action or a notification that belongs to a stop or a demotion.
-    fileprivate var onlyAnnouncesEnd: Bool {
-        (kind == .pseudo || operation == "notify")
-            && ["_stop_0", "_stopped_0", "_demote_0", "_demoted_0"].contains(where: operationKey.hasSuffix)
-    }
 
     /// The queue in which this action waits between becoming ready and being started. Pseudo-actions, and actions that
     /// the DC performs itself (except a node shutdown), are not delayed by any limit.
