@@ -587,7 +587,8 @@ let package = Package(
                     [
                         "Agents", "AISCheckpoints", "AISLocks", "AISNode", "AISQueues", "AISTypes", "APIMessages",
                         "CIB", "ClusterCommands", "ClusterConfiguration", "ClusterTypes", "CorosyncClient", "Executor",
-                        "Fencing", "Incidents", "JSONText", "Kronosnet", "LocalServices", "Messaging", "PacketCryptography", "RemoteExecution",
+                        "Fencing", "Incidents", "JSONText", "Kronosnet", "LocalServices", "Messaging",
+                        "PacketCryptography", "RemoteExecution",
                         "Replication", "ResourceManager", "Scheduler", "SystemAccess", "Totem", "TransitionGraph",
                         "WitnessProtocol", "XMLTree", heap, argumentParser,
                     ]),

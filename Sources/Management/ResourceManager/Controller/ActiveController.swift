@@ -21,6 +21,9 @@ struct ActiveController: Sendable {
     private var owedNotifications = OwedNotifications()
     private var retries = FailureRetries()
     private var hasAnnouncedRetries = false
+    /// Whether a node has been fenced since the scheduler computed the current transition. The fencing takes the node's
+    /// attributes with it, `maintenance` among them, so the next run can find work that this one could not.
+    private var hasFenced = false
 
     init(lastSchedule: UInt64) { scheduler = SchedulerTrigger(lastNumber: lastSchedule) }
 
@@ -60,6 +63,10 @@ struct ActiveController: Sendable {
         case .timerFired, .changesSettled: break
         }
         if context.isSettled { transition?.startActions(with: &dispatcher, in: context, into: &effects) }
+        if hasFenced, transition?.run.isFinished ?? true {
+            hasFenced = false
+            reschedule(.soft, reason: "a node was fenced", into: &effects)
+        }
         scheduler.startIfDue(in: context, into: &effects)
         announceActivity(into: &effects)
     }
@@ -172,6 +179,7 @@ struct ActiveController: Sendable {
         let run = TransitionRun(id: id, graph: graph, dcName: context.settings.nodeName)
         transition = ActiveTransition(run, staleComponents: stale, replacing: transition)
         dispatcher.reset(takingOver: takenOver)
+        hasFenced = false
     }
 
     /// Returns the operations in the current transition that must wait for the running operation `entry`.
@@ -258,6 +266,7 @@ struct ActiveController: Sendable {
                 }
                 if !guests.isEmpty { effects.append(.markGuestsDown(guests)) }
                 transition?.end(action, isAsExpected: true)
+                hasFenced = outcome.action != .on || hasFenced
             }
             // The transition did not expect fencing that an administrator or another DC requested. A scheduler run in
             // progress still assumes that the node must be fenced.
