@@ -65,6 +65,8 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     case trustUsers = "trust-users"
     /// One message is not delivered to one resource manager.
     case deafenManager = "deafen-manager"
+    /// Agents report that they have stopped a service, but leave it running.
+    case ignoreStops = "ignore-stops"
     /// No outage reaches the timeline.
     case hideOutages = "hide-outages"
     /// Disks lose the reservation of fencing tokens, and clocks are reset at every start.

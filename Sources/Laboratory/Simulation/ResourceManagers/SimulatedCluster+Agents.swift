@@ -156,7 +156,7 @@ extension SimulatedCluster {
             return AgentOutcome(.exited(isActive ? 0 : 7))
         case .operation(let resource, "stop", let parameter, _):
             trace(node, "has stopped \(resource)")
-            nodes[node].machine.deactivate(resource, with: parameter)
+            if options.selfTest != .ignoreStops { nodes[node].machine.deactivate(resource, with: parameter) }
             activityChecker.stopped(resource, on: nodes[node].id)
             return AgentOutcome(.exited(0))
         case .operation: return AgentOutcome(.exited(0))

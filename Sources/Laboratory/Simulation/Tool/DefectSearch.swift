@@ -83,6 +83,7 @@ struct DefectSearch: Sendable {
         Self(.fenceNothing, fails: .oneActive, .fencingFirst, in: .cluster),
         Self(.forgetDocuments, fails: .durability, in: .cluster),
         Self(.deafenManager, fails: .equalReplicas, .convergence, in: .cluster),
+        Self(.ignoreStops, fails: .truth, in: .randomOperator),
         Self(.hideOutages, fails: .trueOutages, in: .randomOperator),
         Self(.waitForDisk, fails: .recoveryWithoutDisk, in: .cluster),
         Self(.trustUsers, fails: .harmlessUsers, in: .cluster),
