@@ -21,8 +21,8 @@ struct ActiveController: Sendable {
     private var owedNotifications = OwedNotifications()
     private var retries = FailureRetries()
     private var hasAnnouncedRetries = false
-    /// Whether a node has been fenced since the scheduler computed the current transition. The fencing takes the node's
-    /// attributes with it, `maintenance` among them, so the next run can find work that this one could not.
+    /// Whether a node has been fenced since the scheduler computed the current transition. That erases the node's
+    /// history, so the next run can find more to do: what a node in maintenance ran becomes managed again.
     private var hasFenced = false
 
     init(lastSchedule: UInt64) { scheduler = SchedulerTrigger(lastNumber: lastSchedule) }

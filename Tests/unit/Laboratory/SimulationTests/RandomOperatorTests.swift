@@ -28,7 +28,6 @@ import Testing
             "configure: erase", "cib: erase", "maintenance: action", "cluster: run copy", "corosync: edit set",
         ],
         "It only combines commands that the operator gives.": ["resource: run-unmanaged"],
-        "The checker knows each service by its ID.": ["configure: rename"],
         "The simulated transport has no addresses or keys.": ["keygen", "cluster: address key", "corosync: link"],
         "It needs what is not simulated: Pacemaker, containers, a second fence device, AMF, or a new cluster.": [
             "cluster: migrate init", "configure: bundle fencing_topology", "amf: load", "supervise",

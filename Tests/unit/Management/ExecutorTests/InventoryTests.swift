@@ -47,7 +47,7 @@ extension ExecutorHarness {
     @Test(
         arguments: [
             ("promote", 0, ["promote 0"]), ("stop", 1, ["monitor 1"]), ("start", nil, ["monitor 1"]),
-            ("migrate_to", nil, ["migrate_to 1"]), ("reload", nil, ["start 0"]),
+            ("migrate_to", nil, ["migrate_to 1"]), ("reload-agent", nil, ["start 0"]),
         ] as [(String, Int32?, [String])])
     func nextDaemonReportsAnUnfinishedOrFailedActionAsDoubtful(operation: String, code: Int32?, expected: [String])
         throws

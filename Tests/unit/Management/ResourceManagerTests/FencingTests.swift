@@ -26,6 +26,17 @@ import XMLTree
         #expect(cluster[2].status.activity == .idle)
     }
 
+    /// Found by the simulator: the transition had nothing to do but fence, and no other followed it.
+    @Test func resourceOfANodeInMaintenanceIsRecoveredOnceTheNodeHasBeenFenced() throws {
+        let cluster = try fencedCluster(2)
+        let maintenance = NodeAttributeChange(node: "n1", name: "maintenance", value: "true", lifetime: .forever)
+        cluster.request(2, .setAttribute(maintenance))
+        cluster.run(.seconds(1))
+        cluster.crash(1)
+        cluster.run(.seconds(1))
+        #expect(cluster.operations.contains("n2 fences n1") && cluster.nodes[1].active == ["web"])
+    }
+
     @Test func eachNodeIsUnfencedOnceAndItsDeviceDigestsAreRecorded() throws {
         let cluster = TestCluster(2)
         for node in 1...2 { cluster.start(node) }

@@ -139,7 +139,10 @@ import XMLTree
             2, .setAttribute(NodeAttributeChange(node: "n1", name: "standby", value: "on", lifetime: .forever)))
         #expect(cluster.response(2, request) == nil)
         cluster.run(.milliseconds(200))
-        #expect(cluster.response(2, request) == .done)
+        guard case .changed(_, isDurable: true, diskFailures: []) = cluster.response(2, request) else {
+            Issue.record("The change was not confirmed as durable.")
+            return
+        }
         #expect(cluster.nodes[1].active == ["web"])
         #expect(cluster.nodes[0].active.isEmpty)
         #expect(cluster.nodes.allSatisfy { $0.disk?.version.epoch == cluster[1].document.version.epoch })
