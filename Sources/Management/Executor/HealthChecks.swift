@@ -44,7 +44,7 @@ struct HealthChecks: Sendable {
     private(set) var ignored: [String: String] = [:]
 
     /// Returns whether a resource's check is not the one that has passed since its start.
-    func isUnproven(_ resource: String, proven: String?) -> Bool { checks[baseName(resource)]?.target != proven }
+    func isUntested(_ resource: String, passed: String?) -> Bool { checks[baseName(resource)]?.target != passed }
 
     init(settings: ExecutorSettings) { self.settings = settings }
 
@@ -68,11 +68,11 @@ struct HealthChecks: Sendable {
 
     /// Returns what to do after a program of an operation has ended. `verdict` translates its outcome as the agent's.
     ///
-    /// - Parameter proven: The target of the check that has passed since the resource was started. The failures of any
+    /// - Parameter passed: The target of the check that has passed since the resource was started. The failures of any
     ///   other do not count, so that a typo does not take a healthy service down.
     mutating func next(
         after verdict: OutcomeTranslation, _ outcome: AgentOutcome, of request: OperationRequest, run: AgentRunID,
-        proven: inout String?, at now: Instant
+        passed: inout String?, at now: Instant
     ) -> Step {
         let (resource, isStart) = (request.resource, request.operation == "start")
         let isRunning = verdict.status == .done && [.ok, .runningPromoted].contains(verdict.code.withoutDegradation)
@@ -99,10 +99,10 @@ struct HealthChecks: Sendable {
             return .finish(current.verdict, current.outcome)
         }
         let problem: String? = if case .failed(let reason) = result { reason } else { nil }
-        if problem == nil { proven = current.check.target }
+        if problem == nil { passed = current.check.target }
         return isStart
             ? continueStart(current, of: request, problem: problem, at: now)
-            : finishMonitor(current, of: request, problem: problem, isProven: proven == current.check.target, at: now)
+            : finishMonitor(current, of: request, problem: problem, hasPassed: passed == current.check.target, at: now)
     }
 
     private mutating func runCheck(_ current: Continuation, of request: OperationRequest) -> Step {
@@ -144,13 +144,13 @@ struct HealthChecks: Sendable {
     }
 
     private mutating func finishMonitor(
-        _ current: Continuation, of request: OperationRequest, problem: String?, isProven: Bool, at now: Instant
+        _ current: Continuation, of request: OperationRequest, problem: String?, hasPassed: Bool, at now: Instant
     ) -> Step {
         // The result of a check that has been replaced meanwhile must not count for the new one.
         guard checks[baseName(request.resource)] == current.check else {
             return .finish(current.verdict, current.outcome)
         }
-        if let problem, !isProven {
+        if let problem, !hasPassed {
             ignored[request.resource] = "it has never passed since it was configured (\(problem))"
             return .finish(current.verdict, current.outcome)
         }

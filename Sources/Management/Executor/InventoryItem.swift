@@ -15,7 +15,7 @@ struct InventoryItem: Sendable, Equatable {
     /// Whether an administrator has cleared its history after deleting it. It is then left running.
     var isReleased = false
     /// The target of the health check that has passed since it was started.
-    var provenCheck: String?
+    var passedCheck: String?
 
     init(_ request: OperationRequest) { (agent, parameters) = (request.agent, request.parameters) }
 
@@ -107,7 +107,7 @@ struct InventoryItem: Sendable, Equatable {
         case "start", "migrate_from":
             // Even one that fails, or is cut short, may have used these parameters.
             (agent, parameters, isPromoted) = (request.agent, request.parameters, false)
-            if result.status == .pending { provenCheck = nil }
+            if result.status == .pending { passedCheck = nil }
             records.removeAll { $0["operation"] == "migrate_to" }
         case _ where result.status != .done || result.judgement.isFailure: break
         case "reload", "reload-agent": parameters = request.parameters
@@ -203,7 +203,7 @@ extension InventoryItem {
         records = element.children("lrm_rsc_op").filter { $0["operation"] != "notify" }
         isPromoted = endsPromoted(history)
         isReleased = element["released"] == "true"
-        provenCheck = element["proven-check"]
+        passedCheck = element["passed-check"]
     }
 
     /// Takes the parameters that the resource is thought to run with, if its history has their digest.
@@ -219,7 +219,7 @@ extension InventoryItem {
     func stored(id: String) -> XMLElement {
         var element = XMLElement.history(of: id, agent: agent, entries: records)
         element["released"] = isReleased ? "true" : nil
-        element["proven-check"] = provenCheck
+        element["passed-check"] = passedCheck
         if let pairs = parameters?.map({ XMLElement("nvpair", ["name": $0.name, "value": $0.value]) }) {
             element.children.append(XMLElement("parameters", children: pairs))
         }

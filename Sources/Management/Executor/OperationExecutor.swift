@@ -158,7 +158,7 @@ package struct OperationExecutor: Sendable {
 
     /// Returns whether a resource's health check has been configured while it was running, and has not passed since.
     package func healthCheckHasNeverPassed(_ resource: String) -> Bool {
-        health.isUnproven(resource, proven: inventory[resource]?.provenCheck)
+        health.isUntested(resource, passed: inventory[resource]?.passedCheck)
     }
 
     /// The resources that may be running on this host, sorted, whether or not the operation history shows them.
@@ -291,17 +291,17 @@ package struct OperationExecutor: Sendable {
                 var (verdict, outcome) = (
                     known ?? OutcomeTranslation(outcome, of: operation.request, standard: standard), outcome
                 )
-                var proven = inventory[resource]?.provenCheck
+                var passed = inventory[resource]?.passedCheck
                 switch health.next(
-                    after: verdict, outcome, of: operation.request, run: run, proven: &proven, at: moment.now)
+                    after: verdict, outcome, of: operation.request, run: run, passed: &passed, at: moment.now)
                 {
                 case .finish(let final, let reported): (verdict, outcome) = (final, reported)
                 case .run(let invocation):
                     purposes[run] = .operation(resource: resource)
                     return [.run(run, invocation)]
                 }
-                if proven != inventory[resource]?.provenCheck {
-                    effects += updateInventory(resource) { $0.provenCheck = proven }
+                if passed != inventory[resource]?.passedCheck {
+                    effects += updateInventory(resource) { $0.passedCheck = passed }
                 }
                 if verdict.findsNothing, let alternative = queue.tryAlternative(index, at: moment.now) {
                     effects += fetchMetadata(alternative)

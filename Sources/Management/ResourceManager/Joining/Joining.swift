@@ -175,7 +175,7 @@ struct JoinMemory: Sendable {
         for id in ids { own[id] = document.nodeState(of: NodeStateID(id)) }
     }
 
-    /// Drops an attribute that a local client has set or deleted since, so that a report leaves it alone.
+    /// Drops an attribute that a local client has set or deleted since, so that a report does not change it.
     mutating func forget(_ change: NodeAttributeChange) {
         func remove(from state: XMLElement) -> XMLElement {
             guard state["uname"] == change.node, change.lifetime == .reboot else { return state }
