@@ -24,6 +24,8 @@ package struct OutageRecorder: Sendable {
     package struct Ongoing: Sendable {
         package fileprivate(set) var outage: Outage
         let start: Double
+        /// Until when an idle DC proves nothing, because it may not have reacted yet. `nil` once it has been busy.
+        fileprivate var reactionDue: Double?
         /// Since when the service has been known to be down, or `nil` if it may be running out of this node's sight.
         fileprivate var knownSince: Double?
         /// `false` while the cluster is moving or starting the service as planned.
@@ -116,7 +118,9 @@ package struct OutageRecorder: Sendable {
         }
         guard reading.demand == .run else {
             if service.past == .running, reading.demand == .disabled {
-                service = Service(past: .unwanted(node: service.nodes.first, since: service.stopBegan ?? moment.now))
+                // A node that was lost may never have stopped it.
+                let node = service.nodes.first { losses[$0] == nil && moment.isReachable($0) }
+                service = Service(past: .unwanted(node: node, since: service.stopBegan ?? moment.now))
             } else if service.past == .running, !unprobed.isEmpty {
                 service.nodes = unprobed
             } else if service.past == .running || service.past == .unobserved || ongoing[id] != nil {
@@ -149,12 +153,14 @@ package struct OutageRecorder: Sendable {
         current.wasKnown = current.wasKnown || isKnown
         current.isProved = current.isProved || isProved
         let age = moment.now - current.start
+        if !moment.isIdle { current.reactionDue = nil }
+        let isAbandoned = moment.isIdle && moment.now >= current.reactionDue ?? moment.now
         let isAlarming =
             switch current.outage.cause {
             case .nodeLost, .failed: true
             // Every node that boots is without quorum for a moment.
             case .unobserved: isKnown || age >= Self.probeTime
-            case .stopped, .notStarted: hasFailed || moment.isIdle || !isKnown || age >= Self.plannedTime
+            case .stopped, .notStarted: hasFailed || isAbandoned || !isKnown || age >= Self.plannedTime
             }
         current.isAlarming = current.isAlarming || isAlarming
         if !current.isAlarming { undecided.insert(id) }
@@ -191,6 +197,7 @@ package struct OutageRecorder: Sendable {
         var outage = Outage(resource: id, cause: cause, begin: moment.wallTime - (moment.now - start))
         (outage.evidence, outage.isFenceDevice) = (evidence, reading.isFenceDevice)
         var new = Ongoing(outage: outage, start: start, hasGap: cause == .unobserved)
+        new.reactionDue = moment.now + Self.schedulingTime
         switch cause {
         case .nodeLost(let node):
             new.outage.reach(.noticed, after: moment.now - start)

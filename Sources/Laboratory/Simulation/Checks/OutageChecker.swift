@@ -36,6 +36,8 @@ final class OutageChecker {
     private var interruptions: [String: (begin: Instant, end: Instant?)] = [:]
     /// The resources whose last start, stop, promotion or demotion has failed. They may run, but no client can rely on that.
     private var unreliable: Set<String> = []
+    /// The resources that a daemon has reported as failed because its predecessor ended in the middle of an action.
+    private var doubtful: Set<String> = []
     /// For each resource, since when it has been down in a quiet cluster that should run it.
     private var missingSince: [String: Instant] = [:]
     private var histories: [Int: (incarnation: UInt32, history: OutageHistory)] = [:]
@@ -72,7 +74,7 @@ final class OutageChecker {
             let isServed = cluster.nodes.contains {
                 $0.machine.runs(resource) && $0.machine.holds(resource) && !$0.machine.actions.concern(resource)
             }
-            if isServed, !unreliable.contains(resource) {
+            if isServed, !unreliable.contains(resource), !doubtful.contains(resource) {
                 if let last = interruptions[resource], last.end == nil { interruptions[resource]?.end = cluster.now }
             } else if interruptions[resource].map({ $0.end != nil }) ?? true {
                 interruptions[resource] = (cluster.now, nil)
@@ -81,10 +83,13 @@ final class OutageChecker {
     }
 
     private func note(_ event: ClusterEvent.Kind, on node: Int) {
-        if case .actionFinished(let operation, let resource, _, let code, _) = event,
-            !operation.hasPrefix("\(resource)_monitor")
-        {
-            if code == 0 { unreliable.remove(resource) } else { unreliable.insert(resource) }
+        if case .actionFinished(let operation, let resource, _, let code, _) = event {
+            if code == 0 { doubtful.remove(resource) }
+            if !operation.hasPrefix("\(resource)_monitor") {
+                if code == 0 { unreliable.remove(resource) } else { unreliable.insert(resource) }
+            } else if code == 1 {
+                doubtful.insert(resource)
+            }
         }
         guard case .outage(let event) = event, !event.outage.isFenceDevice else { return }
         if cluster.options.selfTest == .hideOutages { return }
@@ -182,7 +187,8 @@ final class OutageChecker {
         guard waitForQuiet(.seconds(5)), let (begin, end) = interruptions[resource], let end else { return }
         let length = (end - begin) / .seconds(1)
         for node in cluster.nodes.indices {
-            let new = outages(on: node).dropFirst(counts[node])
+            // A ban changes the load of the nodes, so other resources may move too.
+            let new = outages(on: node).dropFirst(counts[node]).filter { !isLasting || $0.resource == resource }
             // A failure counts from its detection.
             let shortest = length * 0.98 - (isLasting ? 0.5 : Self.detectionTime / .seconds(1))
             guard new.count == 1, let outage = new.first, outage.resource == resource, outage.isMeasuredRecovery,

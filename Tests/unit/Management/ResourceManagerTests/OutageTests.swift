@@ -164,6 +164,15 @@ private func meta(_ id: String, _ name: String, _ value: String) -> String {
         #expect(cluster.outages(on: 1) == ["web exact: the cluster stopped it on n1"])
     }
 
+    /// Found by the simulator: the DC's last announcement was still "idle" when the change arrived.
+    @Test func firstStartInAnIdleClusterIsNoOutage() throws {
+        let cluster = try fencedCluster(2)
+        try cluster.configure(2, dummy("new"), in: .resources)
+        cluster.run(.seconds(5))
+        #expect(cluster.nodes.contains { $0.active.contains("new") })
+        #expect((cluster.outages(on: 1) + cluster.outages(on: 2)).allSatisfy { !$0.hasPrefix("new") })
+    }
+
     @Test func unmanagedResourceIsDownOnlyOnceItIsManagedAgain() throws {
         let cluster = try pairWithWeb()
         try cluster.set("is-managed", "false")
