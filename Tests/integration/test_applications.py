@@ -83,6 +83,7 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
     n1, n2 = pair.hosts
     install(n2)
     n2.sh("mkdir /etc/myapp; echo port=8080 >/etc/myapp/conf; systemctl start myapp")
+    n1.sh("crm resource meta fence-n1 set independent-power true; crm resource meta fence-n2 set independent-power true")
     before, configuration = main_process(n2), n1.sh("crm configure show")
     refusal = words(n2, PROTECT, status=1)
     assert "n1: the unit myapp.service is missing" in refusal and "n1: /etc/myapp does not exist" in refusal
@@ -99,7 +100,6 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
     assert main_process(n2) == before and n1.sh("cat /etc/myapp/conf") == "port=8080\n"
     assert [host.sh("systemctl is-enabled myapp", status=1) for host in pair.hosts] == ["linked\n", "disabled\n"]
 
-    n1.sh("crm resource meta fence-n1 set independent-power true; crm resource meta fence-n2 set independent-power true")
     n2.sh("echo port=8081 >/etc/myapp/conf")
     assert "/etc/myapp/conf differs between n1 and n2" in words(n1, "crm check survive")
     assert "+port=8081" in words(n2, "crm resource sync myapp", status=1) and n1.sh("cat /etc/myapp/conf") == "port=8080\n"
