@@ -96,7 +96,7 @@ struct DefectSearch: Sendable {
         Self(.exitUnfenced, fails: .noEndByItself, in: .watchdog),
         Self(.exitUnfenced, fails: .noEndByItself, in: .witness),
         Self(.voteForEveryRing, fails: .oneQuorum, in: .watchdogAndDevice),
-        Self(.acceptEveryClaim, fails: .fencedMeansOff, in: .witness, from: 68),
+        Self(.acceptEveryClaim, fails: .fencedMeansOff, in: .witness, from: 59),
         Self(.fenceNothing, fails: .oneHolder, in: .ais, from: 28),
         Self(.forgetTokens, fails: .growingTokens, in: .ais),
         Self(.alterWrite, fails: .equalAISState, in: .ais),
