@@ -31,10 +31,13 @@ import XMLTree
         let cluster = try fencedCluster(2)
         let maintenance = NodeAttributeChange(node: "n1", name: "maintenance", value: "true", lifetime: .forever)
         cluster.request(2, .setAttribute(maintenance))
+        // The scheduler fences only if some resource is managed.
+        try cluster.configure(2, "<primitive id='other' class='ocf' provider='lockstep' type='Dummy'/>", in: .resources)
         cluster.run(.seconds(1))
         cluster.crash(1)
         cluster.run(.seconds(1))
-        #expect(cluster.operations.contains("n2 fences n1") && cluster.nodes[1].active == ["web"])
+        #expect(cluster.operations.contains("n2 fences n1"), "\(cluster.operations)")
+        #expect(cluster.nodes[1].active == ["web", "other"])
     }
 
     @Test func eachNodeIsUnfencedOnceAndItsDeviceDigestsAreRecorded() throws {
