@@ -54,6 +54,8 @@ package struct OutageRecorder: Sendable {
         case running
         /// It was not meant to run. If it was disabled while it ran, the values say where and when it stopped.
         case unwanted(node: String? = nil, since: Double = 0)
+        /// It was disabled, but its node was lost before stopping it, and has not been fenced.
+        case stranded(node: String)
     }
 
     private struct Service {
@@ -118,9 +120,12 @@ package struct OutageRecorder: Sendable {
         }
         guard reading.demand == .run else {
             if service.past == .running, reading.demand == .disabled {
-                // A node that was lost may never have stopped it.
                 let node = service.nodes.first { losses[$0] == nil && moment.isReachable($0) }
-                service = Service(past: .unwanted(node: node, since: service.stopBegan ?? moment.now))
+                if node == nil, let lost = service.nodes.first, !fenced.contains(lost) {
+                    service = Service(past: .stranded(node: lost))
+                } else {
+                    service = Service(past: .unwanted(node: node, since: service.stopBegan ?? moment.now))
+                }
             } else if service.past == .running, !unprobed.isEmpty {
                 service.nodes = unprobed
             } else if service.past == .running || service.past == .unobserved || ongoing[id] != nil {
@@ -181,7 +186,8 @@ package struct OutageRecorder: Sendable {
         case .unobserved: (cause, start) = (.unobserved, service.awaitsProbeSince ?? start)
         case .unwanted(let node?, let since) where start - since < Self.restartTime:
             (cause, start) = (.stopped(on: node), since)
-        case .unwanted: break
+        case .stranded(let node) where !moment.isReachable(node): cause = .nodeLost(node)
+        case .unwanted, .stranded: break
         case .running:
             let node = service.nodes.first { losses[$0] != nil } ?? service.nodes.first ?? ""
             if losses[node] != nil || !moment.isReachable(node) {
@@ -237,6 +243,7 @@ package struct OutageRecorder: Sendable {
     package mutating func nodeFenced(_ node: String, at now: Double) {
         nodeLost(node, lastSeen: now, evidence: nil)
         fenced.insert(node)
+        for (id, service) in services where service.past == .stranded(node: node) { services[id]?.past = .unwanted() }
         for (id, current) in ongoing where current.outage.cause == .nodeLost(node) {
             reach(.fenced(node), of: id, at: now)
             ongoing[id]?.isProved = true
