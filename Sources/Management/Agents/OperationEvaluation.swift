@@ -33,6 +33,13 @@ package struct OperationEvaluation: Sendable, Equatable {
     /// Whether the resource has failed. A probe that finds a healthy but unexpected state is not a failure.
     package var isFailure: Bool { isUnexpected && !(isProbe && status == .done && code.isHealthyState) }
 
+    /// Whether a probe has found the resource stopped, or found that it cannot run on this node. Either way, there is
+    /// nothing to stop or to recover.
+    package var foundNothing: Bool {
+        let absent: [ResultCode] = [.notRunning, .notInstalled, .invalidParameter]
+        return isProbe && (status == .notInstalled || status == .done && absent.contains(code))
+    }
+
     /// Whether the resource is in the expected state but is likely to fail soon.
     package var isDegraded: Bool { status == .done && code != code.withoutDegradation && !isFailure }
 }

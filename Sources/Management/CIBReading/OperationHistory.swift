@@ -14,7 +14,7 @@ package struct RecordedResource: Sendable {
     /// Returns the resources that may be active on a node, including failed ones.
     package static func active(in nodeState: XMLElement?) -> [RecordedResource] {
         (nodeState?.child("lrm")?.child("lrm_resources")?.children ?? []).compactMap { entry in
-            let history = newestFirst(entry).mergeSorted(by: compareHistory)
+            let history = sortedHistory(of: entry)
             guard let id = entry.id, mayEndActive(history) else { return nil }
             return RecordedResource(
                 id: id, isFenceDevice: entry["class"] == "stonith",
@@ -24,16 +24,16 @@ package struct RecordedResource: Sendable {
 
     package var mayBePromoted: Bool { endsPromoted(history) }
 
-    /// Whether its latest operation has failed.
-    package var hasFailed: Bool {
-        history.contains { record in
-            guard record["call-id"] == history.last?["call-id"], record["op-status"] != "-1",
-                record["last-rc-change"] == history.last?["last-rc-change"]
-            else { return false }
-            return record["op-status"] != "0"
-                || ![.ok, .runningPromoted].contains(recordedResult(record).withoutDegradation)
-        }
-    }
+    /// Whether it has failed, and has not been recovered.
+    package var hasFailed: Bool { unrecoveredFailure(in: history) != nil }
+}
+
+/// The properties of an `lrm_rsc_op` element.
+extension XMLElement {
+    package var isPendingOperation: Bool { self["op-status"] == "-1" }
+    package var isRecurringOperation: Bool { self["interval"] ?? "0" != "0" }
+    /// Whether it is the one entry in which a resource's latest failure is kept.
+    package var isLastFailure: Bool { id?.hasSuffix("_last_failure_0") == true }
 }
 
 /// Returns the IDs of the resources that may be active on a node, based only on the history in its `node_state`.
@@ -55,9 +55,8 @@ package func mayEndActive(_ history: [XMLElement]) -> Bool {
         switch record["operation"] {
         case "stop": return result != .ok
         // A resource that a recurring monitor has found stopped must still be cleaned up by its stop action.
-        case "monitor" where record["interval"] ?? "0" == "0":
-            if record["op-status"] == "-1" { continue }
-            return ![.notRunning, .notInstalled, .invalidParameter].contains(result)
+        case "monitor" where !record.isRecurringOperation:
+            if !record.isPendingOperation { return !OperationEvaluation(recorded: record).foundNothing }
         case "start", "promote", "demote", "migrate_to", "migrate_from": return true
         case "monitor": if result == .ok || result == .runningPromoted { return true }
         default: continue
@@ -82,6 +81,11 @@ package func endsPromoted(_ history: [XMLElement]) -> Bool {
     return false
 }
 
+/// Returns the newest entry of an action or a probe. `history` must be sorted oldest first.
+package func lastAction(in history: [XMLElement]) -> XMLElement? {
+    history.last { !$0.isRecurringOperation && $0["operation"] != "notify" }
+}
+
 /// Returns the entry of the latest failure if the resource still needs recovery, and otherwise `nil`. `history` must be
 /// sorted oldest first.
 ///
@@ -90,9 +94,8 @@ package func endsPromoted(_ history: [XMLElement]) -> Bool {
 package func unrecoveredFailure(in history: [XMLElement]) -> XMLElement? {
     var failure: XMLElement?
     for record in history where record["operation"] != "notify" {
-        let (result, isRecurring) = (OperationEvaluation(recorded: record), record["interval"] ?? "0" != "0")
-        let isAbsent = result.status == .notInstalled || [.notInstalled, .invalidParameter].contains(result.code)
-        if result.isFailure, !(result.isProbe && isAbsent) {
+        let (result, isRecurring) = (OperationEvaluation(recorded: record), record.isRecurringOperation)
+        if result.isFailure, !result.foundNothing {
             failure = record
         } else if !isRecurring || result.status == .done && record["operation_key"] == failure?["operation_key"] {
             failure = nil
@@ -139,10 +142,12 @@ private func transition(of element: XMLElement) -> (source: String, number: Int6
     return (String(parts[3]), number)
 }
 
-/// Returns the `lrm_rsc_op` children of an `lrm_resource` element in reverse XML order. They are not sorted by time.
-package func newestFirst(_ entry: XMLElement) -> [XMLElement] {
-    var operations: [XMLElement] = []
-    operations.reserveCapacity(entry.children.count)
-    for child in entry.children.reversed() where child.name == "lrm_rsc_op" { operations.append(child) }
-    return operations
+/// Returns the `lrm_rsc_op` children of an `lrm_resource` element, oldest first.
+package func sortedHistory(of entry: XMLElement) -> [XMLElement] {
+    sortedHistory(entry.children.filter { $0.name == "lrm_rsc_op" })
+}
+
+/// Sorts history entries, oldest first. Those that cannot be told apart end up in reverse order, as in Pacemaker.
+package func sortedHistory(_ records: [XMLElement]) -> [XMLElement] {
+    records.reversed().mergeSorted(by: compareHistory)
 }

@@ -21,7 +21,7 @@ struct InventoryItem: Sendable, Equatable {
 
     // MARK: - State
 
-    private var history: [XMLElement] { records.reversed().mergeSorted(by: compareHistory) }
+    private var history: [XMLElement] { sortedHistory(records) }
 
     var mayBeActive: Bool { mayEndActive(history) }
 
@@ -29,8 +29,8 @@ struct InventoryItem: Sendable, Equatable {
     var isSteady: Bool {
         let history = history
         return mayEndActive(history) && unrecoveredFailure(in: history) == nil
-            && !history.contains { $0.isPending && !$0.isRecurring }
-            && history.last { !$0.isRecurring }?["operation"] != "migrate_to"
+            && !history.contains { $0.isPendingOperation && !$0.isRecurringOperation }
+            && lastAction(in: history)?["operation"] != "migrate_to"
     }
 
     /// Whether a probe may replace its history. That would hide a running action, half a migration, or a failure that
@@ -42,6 +42,11 @@ struct InventoryItem: Sendable, Equatable {
 
     /// Whether it ends with the daemon, as fence devices and connections to remote nodes do.
     var endsWithDaemon: Bool { agent.standard == .stonith || agent.isConnection }
+
+    /// Returns whether its last failure, which may have been recovered, was one of this operation.
+    func hasFailed(_ key: OperationKey) -> Bool {
+        records.contains { $0.isLastFailure && $0["operation_key"] == key.description }
+    }
 
     var lastCall: Int32 { records.compactMap { $0["call-id"].flatMap { Int32($0) } }.max() ?? 0 }
 
@@ -137,11 +142,11 @@ struct InventoryItem: Sendable, Equatable {
     /// Drops its failures and monitors, but keeps what shows that it may be active. A running action stays as it is.
     mutating func clearFailures() {
         let history = history
-        guard mayEndActive(history), let last = history.last(where: { !$0.isRecurring }) ?? history.last else {
+        guard mayEndActive(history), let last = lastAction(in: history) ?? history.last else {
             return records = []
         }
-        records.removeAll { $0.isRecurring || $0.isFailure }
-        if last.isRecurring || last.isFailure { record([probe(replacing: last, problem: nil)]) }
+        records.removeAll { $0.isRecurringOperation || $0.isFailure }
+        if last.isRecurringOperation || last.isFailure { record([probe(replacing: last, problem: nil)]) }
     }
 
     /// Turns the item into what a new executor can know. The monitors and actions have ended with the old one, so only
@@ -150,21 +155,23 @@ struct InventoryItem: Sendable, Equatable {
     /// - Parameter doubts: Whether such a resource counts as failed until it has been probed.
     mutating func inherit(doubts: Bool) {
         let history = history
-        guard let last = history.last(where: { !$0.isRecurring }) ?? history.last else { return }
+        guard let last = lastAction(in: history) ?? history.last else { return }
         let failure = unrecoveredFailure(in: history)
         if last["operation"] == "migrate_to" {
             // No probe of this node shows how far the migration has come on its target.
-            records = [last.isPending ? ended(last, code: .genericError, reason: "it was interrupted") : last]
+            records = [last.isPendingOperation ? ended(last, code: .genericError, reason: "it was interrupted") : last]
             return
         }
-        records.removeAll { $0.isRecurring || $0.isLastFailure || $0.isPending || $0.isFailure }
+        records.removeAll { $0.isRecurringOperation || $0.isLastFailure || $0.isPendingOperation || $0.isFailure }
         // A service that had stopped may have been started by hand since.
-        let isDead = failure.map { $0.isRecurring && recordedResult($0) == .notRunning } ?? false
+        let isDead = failure.map { $0.isRecurringOperation && recordedResult($0) == .notRunning } ?? false
         let problem =
-            last.isPending
+            last.isPendingOperation
             ? "lockstepd ended during the \(last["operation"] ?? "") action"
             : isDead ? nil : failure.map { $0["exit-reason"] ?? "" }
-        if problem != nil || last.isRecurring { record([probe(replacing: last, problem: doubts ? problem : nil)]) }
+        if problem != nil || last.isRecurringOperation {
+            record([probe(replacing: last, problem: doubts ? problem : nil)])
+        }
     }
 
     /// Returns the entry of a probe that has found the resource in its role, or failed if there is a `problem`.
@@ -210,7 +217,7 @@ extension InventoryItem {
     mutating func suggest(_ parameters: [XMLElement.Attribute]) {
         let start = OperationRequest(
             resource: "", agent: agent, operation: "start", attributes: parameters, transitionKey: "")
-        guard history.last(where: { !$0.isRecurring })?["op-digest"] == OperationDigests(start, metadata: nil).all
+        guard lastAction(in: history)?["op-digest"] == OperationDigests(start, metadata: nil).all
         else { return }
         self.parameters = parameters
     }
@@ -228,11 +235,8 @@ extension InventoryItem {
 }
 
 extension XMLElement {
-    fileprivate var isPending: Bool { self["op-status"] == "-1" }
-    fileprivate var isRecurring: Bool { self["interval"] ?? "0" != "0" }
-    fileprivate var isProbe: Bool { self["operation"] == "monitor" && !isRecurring }
+    fileprivate var isProbe: Bool { self["operation"] == "monitor" && !isRecurringOperation }
     fileprivate var isFailure: Bool { OperationEvaluation(recorded: self).isFailure }
     /// Whether the entry matters after a stop: a failure may ban the node, and a migration may have left a copy behind.
     fileprivate var outlastsStop: Bool { isFailure && !isProbe || self["operation"] == "migrate_to" }
-    fileprivate var isLastFailure: Bool { id?.hasSuffix("_last_failure_0") == true }
 }

@@ -187,7 +187,10 @@ package struct OperationExecutor: Sendable {
         }
         var operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
         operation.alternative = alternative
-        if request.isRecordedAsPending { effects.append(.began(pending(request, at: moment.wallTime))) }
+        // The pending entry of a monitor would replace the success that shows its last failure to be over.
+        let hidesRecovery =
+            operation.isRecurring && !request.startsLate && inventory[request.resource]?.hasFailed(request.key) == true
+        if request.isRecordedAsPending, !hidesRecovery { effects.append(.began(pending(request, at: moment.wallTime))) }
         effects += queue.insert(operation)
         resources[request.resource] = queue
         let fetch = fetchMetadata(request)

@@ -64,18 +64,18 @@ struct Operation: Sendable {
     /// Returns whether an `lrm_resource` element shows the last reported result.
     func isRecorded(in history: XMLElement) -> Bool {
         guard let reported else { return true }
-        let (name, entries) = (key.description, newestFirst(history).mergeSorted(by: compareHistory))
-        if let entry = entries.last(where: { $0["operation_key"] == name && $0["call-id"] != "-1" }),
-            entry["call-id"] == String(callID),
+        let name = key.description
+        let results = history.children.filter { $0["operation_key"] == name && $0["call-id"] != "-1" }
+        if let entry = sortedHistory(results).last, entry["call-id"] == String(callID),
             entry["op-status"] == String(reported.status.rawValue), recordedResult(entry) == reported.code
         {
             return true
         }
         if reported.status == .done, reported.code == request.expectedCode { return false }
         // All failures of a resource share one entry. Another monitor, the DC or an administrator may have taken it.
-        guard let other = entries.first(where: { $0.id == "\(key.resource)_last_failure_0" }) else { return false }
+        guard let other = history.children.first(where: \.isLastFailure) else { return false }
         let call = other["call-id"].flatMap { Int32($0) } ?? -1
-        return other["operation_key"] != name && (other["interval"] != "0" || call < 0 || call > callID)
+        return other["operation_key"] != name && (other.isRecurringOperation || call < 0 || call > callID)
     }
 
     var key: OperationKey { request.key }

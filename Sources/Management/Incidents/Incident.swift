@@ -25,6 +25,9 @@ struct Incident: Sendable {
     static let patience = 30.0
     /// How long nothing may change before the incident is over. The application's output arrives in this time.
     static let quietTime = 1.5
+    /// The same for a node that has only found services not running when it started. Other members may know more, and
+    /// their message should come first.
+    static let quietTimeAfterStart = 4.0
     /// The same for something that keeps failing.
     static let quietTimeIfUnstable = 300.0
     private static let failureLimit = 50
@@ -136,7 +139,9 @@ struct Incident: Sendable {
     func dueState(in context: IncidentContext) -> IncidentState? {
         let quiet = context.now - lastChange
         guard reported != nil else {
-            let isSettled = !isDown && context.isIdle && quiet >= Self.quietTime
+            let isNewcomer = failures.first?.kind == .coldStart
+            let isSettled =
+                !isDown && context.isIdle && quiet >= (isNewcomer ? Self.quietTimeAfterStart : Self.quietTime)
             guard isSettled || context.now - begin >= Self.patience else { return nil }
             return isDown ? .down : isRepetition ? .unstable : .over
         }

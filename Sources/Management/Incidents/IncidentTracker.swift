@@ -33,8 +33,11 @@ package struct IncidentReport: Sendable, Equatable {
     /// A resource or node that the incident concerns.
     package let subject: String
     package let state: IncidentState
+    /// The ID of the incident's first message, or `nil` if this would be the first.
+    package let incident: String?
 
-    package init(subject: String, state: IncidentState) {
+    package init(subject: String, state: IncidentState, incident: String? = nil) {
+        self.incident = incident
         self.subject = subject
         self.state = state
     }
@@ -91,14 +94,15 @@ package struct IncidentTracker: Sendable {
             affected = context.outages.services(on: failure.node).filter { !context.isFenceDevice($0) }
         }
         guard let index = incident(for: failure, mayBegin: !isRetry, at: context.now) else { return }
-        incidents[index].add(failure, affecting: affected, in: context)
-        if incidents[index].reported == nil, failure.kind != .nodeReturned,
-            isRepeating(failure.subject, at: context.now)
-        {
-            incidents[index].isRepetition = true
-        }
+        add(failure, affecting: affected, to: index, in: context)
         if case .linkDown = failure.kind { return update(in: context) }
         for ongoing in affected.compactMap({ context.outages.ongoing[$0] }) { assign(ongoing, in: context) }
+    }
+
+    private mutating func add(_ failure: Failure, affecting: [String], to index: Int, in context: IncidentContext) {
+        incidents[index].add(failure, affecting: affecting, in: context)
+        guard incidents[index].reported == nil, failure.kind != .nodeReturned else { return }
+        if isRepeating(failure.subject, at: context.now) { incidents[index].isRepetition = true }
     }
 
     private mutating func incident(for failure: Failure, mayBegin: Bool, at now: Double) -> Int? {
@@ -128,18 +132,15 @@ package struct IncidentTracker: Sendable {
             hasStrayOutages = true
             return
         }
-        incidents[index].add(failure, affecting: [], in: context)
+        add(failure, affecting: [], to: index, in: context)
         incidents[index].add(ongoing, in: context)
-        if incidents[index].reported == nil, isRepeating(failure.subject, at: context.now) {
-            incidents[index].isRepetition = true
-        }
     }
 
     package mutating func dueReports(in context: IncidentContext) -> [IncidentReport] {
         update(in: context)
         return incidents.compactMap { incident in
             guard let state = incident.dueState(in: context), let subject = incident.subject else { return nil }
-            return IncidentReport(subject: subject, state: state)
+            return IncidentReport(subject: subject, state: state, incident: incident.id)
         }
     }
 
@@ -148,8 +149,11 @@ package struct IncidentTracker: Sendable {
     /// - Parameter id: Identifies the message on all members.
     package mutating func accept(_ report: IncidentReport, id: String, in context: IncidentContext) -> Notice? {
         update(in: context, proposed: report.state == .down ? report.subject : nil)
-        let found = incidents.firstIndex { $0.accepts(report.state) && $0.concerns(report.subject) }
-        guard let index = found else { return nil }
+        // A member that has missed the first message about an incident cannot continue it.
+        let found = [report.incident, nil].lazy.compactMap { [incidents] id in
+            incidents.firstIndex { $0.id == id && $0.accepts(report.state) && $0.concerns(report.subject) }
+        }
+        guard let index = found.first else { return nil }
         let isNews = incidents[index].report(report.state, id: id)
         let incident = incidents[index]
         if report.state == .over { incidents.remove(at: index) }

@@ -35,6 +35,8 @@ package struct OutageRecorder: Sendable {
         fileprivate var wasKnown = false
         /// Whether a start, a failure or fencing has proved that the service did not simply keep running.
         fileprivate var isProved = false
+        /// Whether it may have kept running on a node that was out of reach.
+        fileprivate var mayHaveContinued = false
         /// Whether nodes have joined that may have run the service in the meantime.
         fileprivate var hasGap = false
 
@@ -54,8 +56,6 @@ package struct OutageRecorder: Sendable {
         case running
         /// It was not meant to run. If it was disabled while it ran, the values say where and when it stopped.
         case unwanted(node: String? = nil, since: Double = 0)
-        /// It was disabled, but its node was lost before stopping it, and has not been fenced.
-        case stranded(node: String)
     }
 
     private struct Service {
@@ -119,19 +119,16 @@ package struct OutageRecorder: Sendable {
             losses[$0] == nil && moment.isReachable($0) && reading.states[$0, default: .unprobed] == .unprobed
         }
         guard reading.demand == .run else {
-            if service.past == .running, reading.demand == .disabled {
-                let node = service.nodes.first { losses[$0] == nil && moment.isReachable($0) }
-                if node == nil, let lost = service.nodes.first, !fenced.contains(lost) {
-                    service = Service(past: .stranded(node: lost))
-                } else {
-                    service = Service(past: .unwanted(node: node, since: service.stopBegan ?? moment.now))
-                }
-            } else if service.past == .running, !unprobed.isEmpty {
+            let isDisabled = reading.demand == .disabled
+            if service.past == .running, !unprobed.isEmpty, !isDisabled || service.stopBegan == nil {
                 service.nodes = unprobed
+            } else if service.past == .running, isDisabled {
+                let node = service.nodes.first { losses[$0] == nil && moment.isReachable($0) }
+                service = Service(past: .unwanted(node: node, since: service.stopBegan ?? moment.now))
             } else if service.past == .running || service.past == .unobserved || ongoing[id] != nil {
                 service = Service(past: .unwanted())
             }
-            return end(id, reading.demand == .disabled ? .disabled : .unmanaged, at: moment.now)
+            return end(id, isDisabled ? .disabled : .unmanaged, at: moment.now)
         }
 
         let hasFailed = reading.states.values.contains(.failed)
@@ -157,6 +154,7 @@ package struct OutageRecorder: Sendable {
         }
         current.wasKnown = current.wasKnown || isKnown
         current.isProved = current.isProved || isProved
+        if reading.unfencedNode != nil { current.mayHaveContinued = true }
         let age = moment.now - current.start
         if !moment.isIdle { current.reactionDue = nil }
         let isAbandoned = moment.isIdle && moment.now >= current.reactionDue ?? moment.now
@@ -186,8 +184,7 @@ package struct OutageRecorder: Sendable {
         case .unobserved: (cause, start) = (.unobserved, service.awaitsProbeSince ?? start)
         case .unwanted(let node?, let since) where start - since < Self.restartTime:
             (cause, start) = (.stopped(on: node), since)
-        case .stranded(let node) where !moment.isReachable(node): cause = .nodeLost(node)
-        case .unwanted, .stranded: break
+        case .unwanted: if let node = reading.unfencedNode { cause = .nodeLost(node) }
         case .running:
             let node = service.nodes.first { losses[$0] != nil } ?? service.nodes.first ?? ""
             if losses[node] != nil || !moment.isReachable(node) {
@@ -207,7 +204,7 @@ package struct OutageRecorder: Sendable {
         switch cause {
         case .nodeLost(let node):
             new.outage.reach(.noticed, after: moment.now - start)
-            new.isProved = fenced.contains(node)
+            (new.isProved, new.mayHaveContinued) = (fenced.contains(node), true)
             if new.isProved { new.outage.reach(.fenced(node), after: moment.now - start) }
         case .failed, .stopped: new.isProved = true
         case .notStarted, .unobserved: break
@@ -220,8 +217,7 @@ package struct OutageRecorder: Sendable {
         // Without a join, nothing can have started the service unseen.
         if !last.hasGap, case .runs = milestone, last.isProved { last.knownSince = last.knownSince ?? now }
         var outage = last.snapshot(at: now)
-        // A node that was only out of reach may have kept the service running.
-        if !last.isProved, case .nodeLost = outage.cause { outage.certainty = .unconfirmed }
+        if !last.isProved, last.mayHaveContinued { outage.certainty = .unconfirmed }
         if !last.isProved, case .runs = milestone { outage.certainty = .unconfirmed }
         outage.reach(milestone, after: now - last.start)
         outage.isOver = true
@@ -243,7 +239,6 @@ package struct OutageRecorder: Sendable {
     package mutating func nodeFenced(_ node: String, at now: Double) {
         nodeLost(node, lastSeen: now, evidence: nil)
         fenced.insert(node)
-        for (id, service) in services where service.past == .stranded(node: node) { services[id]?.past = .unwanted() }
         for (id, current) in ongoing where current.outage.cause == .nodeLost(node) {
             reach(.fenced(node), of: id, at: now)
             ongoing[id]?.isProved = true

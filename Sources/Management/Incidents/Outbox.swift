@@ -9,12 +9,16 @@ package struct Outbox: Sendable {
     private struct Entry {
         let notice: Notice
         let added: Instant
+        /// From when this member may claim it.
+        let due: Instant
         var claimant: GroupMember?
     }
 
     private static let capacity = 100
     /// How long a message that cannot be delivered may hold up newer ones. The newest is retried without limit.
     private static let lifetime = Duration.seconds(24 * 3600)
+    /// How long the member that has proposed a message has the first turn.
+    private static let precedence = Duration.seconds(1)
     private static let longestBackoff = Duration.seconds(300)
 
     private var entries: [Entry] = []
@@ -29,15 +33,18 @@ package struct Outbox: Sendable {
 
     /// The message that may be claimed, and from when.
     package var next: (id: String, at: Instant)? {
-        entries.first.flatMap { $0.claimant == nil ? ($0.notice.id, nextAttempt) : nil }
+        entries.first.flatMap { $0.claimant == nil ? ($0.notice.id, max(nextAttempt, $0.due)) : nil }
     }
 
     /// Adds a message, and returns the old ones that were dropped.
-    package mutating func add(_ notice: Notice, at now: Instant) -> [Notice] {
+    ///
+    /// - Parameter isOwn: Whether this member has proposed it. Each member writes the text from what it has seen, and
+    ///   the others may have seen less.
+    package mutating func add(_ notice: Notice, isOwn: Bool = true, at now: Instant) -> [Notice] {
         let expired = entries.prefix { now - $0.added > Self.lifetime }.count
         let dropped = entries.prefix(max(expired, entries.count + 1 - Self.capacity)).map(\.notice)
         entries.removeFirst(dropped.count)
-        entries.append(Entry(notice: notice, added: now))
+        entries.append(Entry(notice: notice, added: now, due: isOwn ? .origin : now + Self.precedence))
         return dropped
     }
 

@@ -31,6 +31,8 @@ package struct ServiceReading: Sendable, Equatable {
     package var isFenceDevice = false
     /// The state on each reachable node that has a result.
     package var states: [String: State] = [:]
+    /// A node on which it was last seen working, and which is out of reach but has not been fenced.
+    package var unfencedNode: String?
     /// Whether every node that is expected to report has done so.
     package var isProbedEverywhere = true
 

@@ -34,10 +34,9 @@ final class OutageChecker {
     private unowned let cluster: SimulatedCluster
     /// For each resource, when it was last not serving clients, and since when.
     private var interruptions: [String: (begin: Instant, end: Instant?)] = [:]
-    /// The resources whose last start, stop, promotion or demotion has failed. They may run, but no client can rely on that.
-    private var unreliable: Set<String> = []
-    /// The resources that a daemon has reported as failed because its predecessor ended in the middle of an action.
-    private var doubtful: Set<String> = []
+    /// For each node and resource, the operation that has failed there and has not been followed by a success. The
+    /// resource may run, but no client can rely on that.
+    private var failures: [Int: [String: String]] = [:]
     /// For each resource, since when it has been down in a quiet cluster that should run it.
     private var missingSince: [String: Instant] = [:]
     private var histories: [Int: (incarnation: UInt32, history: OutageHistory)] = [:]
@@ -71,10 +70,12 @@ final class OutageChecker {
 
     private func lookAtServices() {
         for resource in cluster.resources {
-            let isServed = cluster.nodes.contains {
-                $0.machine.runs(resource) && $0.machine.holds(resource) && !$0.machine.actions.concern(resource)
+            let isServed = cluster.nodes.indices.contains { node in
+                let machine = cluster.nodes[node].machine
+                return machine.runs(resource) && machine.holds(resource) && !machine.actions.concern(resource)
+                    && failures[node]?[resource] == nil
             }
-            if isServed, !unreliable.contains(resource), !doubtful.contains(resource) {
+            if isServed {
                 if let last = interruptions[resource], last.end == nil { interruptions[resource]?.end = cluster.now }
             } else if interruptions[resource].map({ $0.end != nil }) ?? true {
                 interruptions[resource] = (cluster.now, nil)
@@ -83,12 +84,11 @@ final class OutageChecker {
     }
 
     private func note(_ event: ClusterEvent.Kind, on node: Int) {
-        if case .actionFinished(let operation, let resource, _, let code, _) = event {
-            if code == 0 { doubtful.remove(resource) }
-            if !operation.hasPrefix("\(resource)_monitor") {
-                if code == 0 { unreliable.remove(resource) } else { unreliable.insert(resource) }
-            } else if code == 1 {
-                doubtful.insert(resource)
+        if case .actionFinished(let operation, let resource, cluster.name(node), let code, _) = event {
+            if ![0, 8].contains(code), code != 7 || operation != "\(resource)_monitor_0" {
+                failures[node, default: [:]][resource] = operation
+            } else if operation.hasSuffix("_0") || failures[node]?[resource] == operation {
+                failures[node]?[resource] = nil
             }
         }
         guard case .outage(let event) = event, !event.outage.isFenceDevice else { return }
@@ -197,7 +197,9 @@ final class OutageChecker {
         }
         checkThatNothingIsLeftOpen()
         // Failures that keep happening are summarized later, and a 1.0.0 member makes every node send its own message.
-        guard !messages.contains(where: { $0.state == "unstable" }),
+        // The recipient is lost if all nodes have crashed before storing their first configuration.
+        guard client.document(on: host)?.configuration.firstDescendant(id: "notify") != nil,
+            !messages.contains(where: { $0.state == "unstable" }),
             cluster.nodes[host].manager?.core.status.protocolVersion ?? 0 >= 4
         else { return }
         let states = messages.dropFirst(sent).filter { $0.entry(for: resource) != nil }.map(\.state)
@@ -224,6 +226,7 @@ final class OutageChecker {
         // Messages are kept in memory, so only a daemon that is still running owes another one.
         for resource in cluster.resources {
             guard let last = messages.last(where: { $0.entry(for: resource) != nil }), last.state == "down",
+                messages.last(where: { $0.json["incident"] == last.json["incident"] })?.state == "down",
                 last.entry(for: resource)?["nodes"]?.array?.isEmpty == true,
                 cluster.nodes[last.node].incarnation == last.incarnation
             else { continue }

@@ -6,7 +6,7 @@ internal import Scheduler
 internal import XMLTree
 
 /// Checks that a quiet cluster tells the truth: the status shows what the hosts really run, and they run it with the
-/// configured parameters.
+/// configured parameters. It must also have nothing left to do.
 ///
 /// It compares only present states, so it does not depend on how the cluster got there.
 final class TruthChecker {
@@ -14,8 +14,8 @@ final class TruthChecker {
     private static let quietTime = Duration.seconds(7)
 
     private unowned let cluster: SimulatedCluster
-    /// The resources whose history the operator has cleared while they were deleted. That tells the cluster to leave
-    /// them running.
+    /// The resources whose history the operator has cleared while they were deleted, which tells the cluster to leave
+    /// them running, or during an interrupted start, which tells it to believe a probe.
     private var released: Set<String> = []
 
     init(_ cluster: SimulatedCluster) { self.cluster = cluster }
@@ -24,6 +24,7 @@ final class TruthChecker {
     func historyCleared(of resource: String?, in document: CIBDocument) {
         let names = resource.map { [$0] } ?? cluster.nodes.flatMap(\.machine.active)
         released.formUnion(names.filter { document.section(.resources)?.firstDescendant(id: $0) == nil })
+        released.formUnion(cluster.nodes.flatMap(\.machine.actions.abandoned).filter { $0 == resource ?? $0 })
     }
 
     /// Waits until the cluster is quiet, and then checks it. Returns `false` if it was not quiet within `limit`.
@@ -41,7 +42,20 @@ final class TruthChecker {
         let lies = cluster.nodes.indices.flatMap { self.lies(about: $0, in: status) }
         if !lies.isEmpty { cluster.trace(0, "has this CIB:\n\(document.root.formatted())") }
         cluster.violations += lies.map { Violation(.truth, at: cluster.now, $0) }
+        if lies.isEmpty { checkThatNothingIsDue() }
         return true
+    }
+
+    /// Makes the DC run the scheduler once more. Whatever that starts or stops, it should have done without being asked.
+    private func checkThatNothingIsDue() {
+        guard cluster.nodes.allSatisfy({ $0.manager?.core.status.retries.isEmpty == true }) else { return }
+        func counts() -> [Int] { cluster.nodes.map(\.machine.actions.count) }
+        let before = counts()
+        for node in cluster.nodes.indices { cluster.scheduleForManager(node, .input(.timerFired(.recheck))) }
+        cluster.advance(to: cluster.now + .milliseconds(100))
+        cluster.advance(by: .milliseconds(100), atMost: .seconds(2)) { idleVersion != nil }
+        guard counts() != before else { return }
+        cluster.violations.append(Violation(.truth, at: cluster.now, "the DC was idle, although an action was due"))
     }
 
     /// The version of the CIB, if all hosts are members that have it and nothing is in progress.

@@ -25,7 +25,7 @@ struct OperatorRepair {
         for _ in 0..<Self.rounds {
             if repairHosts(), repairNodeList(), let local = client.reachable.first {
                 // The restored configuration and the cleanup would hide what the commands and faults have left behind.
-                if !isChecked { truth.checkWhenQuiet(within: .seconds(20)) }
+                if !isChecked { checkPresentState() }
                 isChecked = true
                 if isRestored, isStable(), truth.checkWhenQuiet(within: .zero) {
                     cluster.outcome.settlingTime = cluster.now - start
@@ -45,6 +45,13 @@ struct OperatorRepair {
         let text =
             "not stable \(cluster.now - start) after the operator began to repair everything: \(cluster.unsettled)"
         cluster.violations.append(.init(.convergence, at: cluster.now, text))
+    }
+
+    private func checkPresentState() {
+        // Otherwise the next fault would hide nearly every failure that the cluster has overlooked. A failure also runs
+        // the scheduler, which hides other mistakes, so only some runs get one.
+        if cluster.options.seed.isMultiple(of: 3) { cluster.nodes.indices.forEach(cluster.breakResource) }
+        truth.checkWhenQuiet(within: .seconds(20))
     }
 
     /// Starts the daemons. A host that is cut off from its storage must reboot first. Returns whether all were running.

@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import CIB
 internal import ClusterCommands
+internal import ClusterConfiguration
 internal import ClusterTypes
 internal import ResourceManager
 internal import Scheduler
@@ -79,11 +80,19 @@ struct SurvivalChecker {
         let input = SchedulerInput(
             cib: NormalizedConfiguration(core.document).snapshot(of: core.document), now: cluster.wallTime(on: victim))
         let isPowerConsidered = withPower && cluster.options.selfTest != .ignorePowerLoss
+        var settings = file.settings
+        settings.resources.fencesByWatchdog = cluster.watchdogFencingTimeouts != nil
         let prediction = predictSurvivors(
-            ofLosing: cluster.name(victim), withPower: isPowerConsidered, input, file.settings, core.status)
-        // What a stopped daemon has left running is beyond the cluster's knowledge.
-        return prediction.filter { resource, _ in
-            !cluster.nodes.contains { !$0.isUp && runs(resource, on: $0.machine, inAnyRole: true) }
+            ofLosing: cluster.name(victim), withPower: isPowerConsidered, input, settings, core.status)
+        var failed: Set<String> = []
+        core.document.status.forEachDescendant {
+            if let failure = $0["name"].flatMap(FailureAttribute.parse) { failed.insert(String(failure.resource)) }
+        }
+        return prediction.filter { resource, survives in
+            // The cluster retries a resource where it has failed, but no prediction can count on that.
+            (survives || !failed.contains(resource))
+                // What a stopped daemon has left running is beyond the cluster's knowledge.
+                && !cluster.nodes.contains { !$0.isUp && runs(resource, on: $0.machine, inAnyRole: true) }
         }
     }
 

@@ -26,10 +26,14 @@ struct RunningActions {
     private var journal: [String: (id: Int, action: InterruptedAction)] = [:]
     private var interrupted: [(id: Int, action: InterruptedAction)] = []
     private(set) var inventory: [String: String] = [:]
-    private var lastID = 0
+    /// The number of actions that have begun.
+    private(set) var count = 0
 
     /// The resources that are on their way up, but not yet visible.
     var pending: [String] { actions.filter(\.isDeferred).map(\.subject.resource) }
+
+    /// The resources that something still works on for a daemon that has ended.
+    var abandoned: [String] { actions.filter { $0.fate != nil }.map(\.subject.resource) }
 
     var isEmpty: Bool { actions.isEmpty }
 
@@ -37,10 +41,10 @@ struct RunningActions {
 
     /// Returns the new action's ID.
     mutating func begin(_ subject: AgentInvocation.ResourceAction, isDeferred: Bool, deadline: Instant) -> Int {
-        lastID += 1
-        actions.append(Action(id: lastID, subject: subject, isDeferred: isDeferred))
-        journal[subject.resource] = (lastID, InterruptedAction(subject, deadline: deadline))
-        return lastID
+        count += 1
+        actions.append(Action(id: count, subject: subject, isDeferred: isDeferred))
+        journal[subject.resource] = (count, InterruptedAction(subject, deadline: deadline))
+        return count
     }
 
     /// Ends an action. Returns `nil` if it has been killed or cancelled.

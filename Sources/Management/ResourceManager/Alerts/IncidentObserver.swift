@@ -50,9 +50,8 @@ struct IncidentObserver: Sendable {
         var failure: Failure
         if report.judgement.isFailure {
             // A standby that lacks the software has not failed, and neither has what an administrator is working on.
-            let isAbsent = report.judgement.isProbe && [.notInstalled, .invalidParameter].contains(report.code)
             let isManual = service?.demand == .unmanaged || cluster.reader.isInMaintenance(node: node)
-            guard !isAbsent, !isManual, !report.ignoresFailure else { return }
+            guard !report.judgement.foundNothing, !isManual, !report.ignoresFailure else { return }
             let kind = Failure.Kind.resourceFailed(service?.id ?? resource, operation: operation)
             failure = Failure(kind, on: node, reason: report.outcome)
         } else if operation == "stop", let service, service.demand == .run,

@@ -13,7 +13,7 @@ enum NotificationStep: Sendable, Equatable {
     func write(to writer: inout ByteWriter) {
         let (kind, texts): (UInt8, [String]) =
             switch self {
-            case .proposed(let report, let id): (1, [id, report.subject, report.state.rawValue])
+            case .proposed(let report, let id): (1, [id, report.subject, report.state.rawValue, report.incident ?? ""])
             case .claimed(let id, let recipient): (2, [id, recipient])
             case .finished(let id, let recipient, let isDelivered): (isDelivered ? 3 : 4, [id, recipient])
             }
@@ -28,7 +28,9 @@ enum NotificationStep: Sendable, Equatable {
             guard let state = IncidentState(rawValue: try reader.readText()) else {
                 throw reader.failure("unknown state of an incident")
             }
-            self = .proposed(IncidentReport(subject: name, state: state), id: id)
+            let incident = try reader.readText()
+            let report = IncidentReport(subject: name, state: state, incident: incident.isEmpty ? nil : incident)
+            self = .proposed(report, id: id)
         case 2: self = .claimed(id: id, recipient: name)
         case 3, 4: self = .finished(id: id, recipient: name, isDelivered: kind == 3)
         default: throw reader.failure("unknown step of a notification \(kind)")

@@ -126,7 +126,7 @@ struct Notifications: Sendable {
             guard let notice = observer?.accept(report, id: id, in: surroundings) else { return [] }
             return [.log(.info, "incident: \(notice.subject)")]
                 + channels.keys.sorted().flatMap { key -> [ComponentEffect] in
-                    let dropped = channels[key]?.outbox.add(notice, at: cluster.now) ?? []
+                    let dropped = channels[key]?.outbox.add(notice, isOwn: isOwn, at: cluster.now) ?? []
                     let alert = channels[key]?.subscription.alert ?? ""
                     return dropped.map { .log(.error, "alert \(alert): giving up on the message \"\($0.subject)\"") }
                 }

@@ -1,5 +1,6 @@
 import Agents
 import CIB
+import CIBReading
 import ClusterTypes
 import Executor
 import XMLTree
@@ -45,9 +46,8 @@ struct JoinReport {
     }
 
     private static func failures(in state: XMLElement?) -> [String: XMLElement] {
-        histories(in: state).compactMapValues { history in
-            history.children.first { $0.id == "\(history.id ?? "")_last_failure_0" }
-        }.filter { OperationEvaluation(recorded: $0.value).isFailure }
+        histories(in: state).compactMapValues { $0.children.first(where: \.isLastFailure) }
+            .filter { OperationEvaluation(recorded: $0.value).isFailure }
     }
 
     private static func histories(in state: XMLElement?) -> [String: XMLElement] {

@@ -165,7 +165,7 @@ struct Outages: Sendable {
         let expected = max(cluster.members.count, surroundings.ringSize) + catalog.connectionCount
         var effects: [ComponentEffect] = []
         for id in changed.sorted() {
-            let reading = catalog.services[id].map { self.reading(of: $0, nodeCount: expected) }
+            let reading = catalog.services[id].map { self.reading(of: $0, nodeCount: expected, in: cluster) }
             if let event = recorder.observe(id, reading, at: moment) { effects.append(.publish(.outage(event))) }
         }
         changed = []
@@ -209,20 +209,24 @@ struct Outages: Sendable {
         }
     }
 
-    private func reading(of service: ServiceCatalog.Service, nodeCount: Int) -> ServiceReading {
+    private func reading(of service: ServiceCatalog.Service, nodeCount: Int, in cluster: ClusterView) -> ServiceReading
+    {
         var reading = ServiceReading()
         reading.demand = service.demand
         (reading.needsPromotion, reading.isFenceDevice) = (service.needsPromotion, service.isFenceDevice)
         for name in service.historyNames {
             for (place, record) in states.records[name] ?? [:] {
                 guard let node = states.nodes[place.node] else { continue }
-                // A node in maintenance mode keeps what it has, also when its daemon is stopped.
                 let state = record.beforeFailure ?? record.state
-                if reading.demand == .run, state >= (service.needsPromotion ? .promoted : .starting),
-                    maintained.contains(place.node),
-                    presence[node.name] != nil || node.hasLeftCleanly
-                {
+                let mayWork = state >= (service.needsPromotion ? .promoted : .starting)
+                // A node in maintenance mode keeps what it has, also when its daemon is stopped.
+                let isPresent = presence[node.name] != nil
+                if reading.demand == .run, mayWork, maintained.contains(place.node), isPresent || node.hasLeftCleanly {
                     reading.demand = .unmanaged
+                }
+                // Fencing erases the history.
+                if mayWork, !isPresent, cluster.options.isFencingEnabled {
+                    reading.unfencedNode = min(node.name, reading.unfencedNode ?? node.name)
                 }
                 guard presence[node.name] == .current else { continue }
                 let isIgnored = record.failedOperation.map(service.ignoredOperations.contains) ?? false

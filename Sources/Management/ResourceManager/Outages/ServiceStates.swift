@@ -109,33 +109,30 @@ struct ServiceStates: Sendable {
 
     /// Returns what the newest conclusive operation of an `lrm_resource` says.
     private static func record(_ entry: XMLElement) -> Record {
-        let history = newestFirst(entry).mergeSorted(by: compareHistory).reversed().filter { state(after: $0) != nil }
-        guard let last = history.first else { return Record(state: .unprobed) }
-        // A monitor's failure has the call ID of its earlier success, and may have the same time.
-        let failure = history.first {
-            $0["call-id"] == last["call-id"] && $0["last-rc-change"] == last["last-rc-change"]
-                && state(after: $0) == .failed
+        let history = sortedHistory(of: entry)
+        let states = history.reversed().lazy.compactMap { record in state(after: record).map { (record, $0) } }
+        guard let (last, state) = states.first else { return Record(state: .unprobed) }
+        guard let failure = state == .failed ? last : unrecoveredFailure(in: history) else {
+            return Record(state: state)
         }
-        guard let failure else { return Record(state: state(after: last) ?? .unprobed) }
-        let before = history.lazy.compactMap(state(after:)).first { $0 != .failed }
+        let before = states.first { $0.1 != .failed }?.1
         return Record(state: .failed, beforeFailure: before, failedOperation: failure["operation"])
     }
 
     private static func state(after record: XMLElement) -> ServiceReading.State? {
-        let (operation, result) = (record["operation"], recordedResult(record).withoutDegradation)
+        let (operation, result) = (record["operation"], OperationEvaluation(recorded: record))
         if operation == "notify" { return nil }
-        if record["op-status"] == "-1" {
+        if record.isPendingOperation {
             return ["start": .starting, "stop": .stopped, "promote": .started, "demote": .demoted][operation]
         }
-        let isProbe = operation == "monitor" && record["interval"] ?? "0" == "0"
-        if isProbe, [.notRunning, .notInstalled, .invalidParameter].contains(result) { return .absent }
-        guard record["op-status"] ?? "0" == "0" else { return .failed }
-        switch (operation, result) {
+        if result.foundNothing { return .absent }
+        guard result.status == .done else { return .failed }
+        switch (operation, result.code.withoutDegradation) {
         case ("stop", .ok): return .stopped
         case ("demote", .ok): return .demoted
         case ("promote", .ok), ("monitor", .runningPromoted): return .promoted
         case (_, .ok): return .started
-        case ("monitor", .notRunning) where !OperationEvaluation(recorded: record).isFailure: return .absent
+        case ("monitor", .notRunning) where !result.isFailure: return .absent
         default: return .failed
         }
     }

@@ -1,3 +1,4 @@
+import Agents
 import CIB
 import CIBReading
 import ClusterTypes
@@ -144,13 +145,9 @@ extension XMLElement {
 
     /// Whether the last operation in this `lrm_resource` left the resource running.
     fileprivate var showsActiveResource: Bool {
-        let history = newestFirst(self).mergeSorted(by: compareHistory)
-        guard let last = history.last(where: { $0["interval"] == "0" && $0["operation"] != "notify" }) else {
-            return false
-        }
-        // The codes are "running" and "promoted", and their degraded forms.
+        guard let last = lastAction(in: sortedHistory(of: self)) else { return false }
         return !["stop", "migrate_to"].contains(last["operation"])
-            && ["0", "8", "190", "191"].contains(last["rc-code"])
+            && [.ok, .runningPromoted].contains(recordedResult(last).withoutDegradation)
     }
 }
 

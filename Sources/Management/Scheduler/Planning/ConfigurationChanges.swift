@@ -84,16 +84,12 @@ extension Planner {
             planCleanup(index, on: node, because: .agentChanged)
         }
         guard isActive else { return }
-        let history = newestFirst(entry).mergeSorted(by: Planner.compare)
+        let history = sortedHistory(of: entry)
         let range = activeRange(history)
         if range.start < range.stop { return }
         for (position, element) in history.enumerated() where position >= range.start {
             compareOperation(element, index, on: node)
         }
-    }
-
-    private static func compare(_ left: XMLElement, _ right: XMLElement) -> Int {
-        CIBReading.compareHistory(left, right)
     }
 
     private mutating func compareOperation(_ element: XMLElement, _ index: ResourceIndex, on node: NodeIndex) {
@@ -103,7 +99,7 @@ extension Planner {
             state.resources[index].flags.contains(.maintenance) || placement[node].flags.contains(.maintenance)
         if interval > 0, inMaintenance {
             planCancel(index, element, shared.task(named: operation), interval, on: node, because: .maintenance)
-        } else if interval > 0 || ["monitor", "start", "promote", "migrate_from"].contains(operation.lowercased()) {
+        } else if interval > 0 || showsParameters(element) {
             if usesHostNameAsAddress(index) {
                 plan.delayedChecks.append(
                     DelayedCheck(element: element, resource: index, node: node, isLastFailure: false))
@@ -111,6 +107,16 @@ extension Planner {
                 clearFailCount(of: index, on: node, because: .parametersChanged)
             }
         }
+    }
+
+    /// Returns whether the entry of an action has the digest of the parameters that the resource runs with.
+    private func showsParameters(_ element: XMLElement) -> Bool {
+        let operation = element["operation"]?.lowercased()
+        // Pacemaker records a demotion with the configured parameters, and so forgets a restart that is due.
+        if operation == "demote" {
+            return element["crm-debug-origin"] == lockstepOrigin && !state.input.options.matchesPacemaker
+        }
+        return ["monitor", "start", "promote", "migrate_from"].contains(operation)
     }
 
     private mutating func agentChanged(_ index: ResourceIndex, _ entry: XMLElement, on node: NodeIndex, isActive: Bool)
@@ -154,7 +160,7 @@ extension Planner {
             return true
         }
         let effective: Task =
-            interval == 0 && [.monitor, .migrateFrom, .promote].contains(task) ? .start : task
+            interval == 0 && [.monitor, .migrateFrom, .promote, .demote].contains(task) ? .start : task
         let digests = compareDigests(index, element, on: node)
         if onlySecretsChanged(digests, element) { return false }
         switch digests.comparison {

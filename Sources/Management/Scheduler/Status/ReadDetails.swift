@@ -76,7 +76,7 @@ extension StatusReader {
     ) -> ResourceHistory {
         let failures = failCount(of: index, on: node, effective: false)
         let resource = state.resources[index]
-        let operations = Array(newestFirst(entry).reversed()).mergeSorted(by: compareHistory)
+        let operations = entry.children.filter { $0.name == "lrm_rsc_op" }.mergeSorted(by: compareHistory)
         return ResourceHistory(
             recordedName: recordedName,
             name: resource.flags.contains(.unique) ? resource.id : resource.configurationID,

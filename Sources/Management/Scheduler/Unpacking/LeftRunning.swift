@@ -16,7 +16,7 @@ extension ClusterReader {
                 placement[node].flags.isDisjoint(with: [.online, .unclean])
             else { continue }
             for entry in element.child("lrm")?.child("lrm_resources")?.children ?? [] {
-                let history = newestFirst(entry).mergeSorted(by: compareHistory)
+                let history = sortedHistory(of: entry)
                 // Anonymous clone instances are recorded without instance numbers.
                 if endsPromoted(history), let id = entry.id, let instance = findResource(id) ?? findResource(id + ":0")
                 {

@@ -32,7 +32,7 @@ extension ClusterReader {
     private mutating func readResourceHistory(_ entry: XMLElement, on node: NodeIndex) -> ResourceIndex? {
         guard let id = entry.id else { return nil }
         // Start from reverse XML order. The sort is stable, so entries that compare equal stay in that order.
-        let history = newestFirst(entry).mergeSorted(by: compareHistory)
+        let history = sortedHistory(of: entry)
         if history.isEmpty, !state.options.shutdownLock { return nil }
         let index: ResourceIndex
         if let known = resourceOfHistory(id, on: node) {

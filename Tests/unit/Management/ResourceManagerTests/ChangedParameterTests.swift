@@ -55,6 +55,29 @@ import XMLTree
         #expect(cluster.nodes[0].reports.contains { $0.contains("does not implement it") })
     }
 
+    /// Found by the simulator: the restart was forgotten, and hit the promoted instance at the next scheduler run.
+    @Test func restartIsNotForgottenIfTheTransitionEndsAfterTheDemotion() throws {
+        let cluster = TestCluster(1)
+        cluster.start(1)
+        cluster.run(.milliseconds(100))
+        try cluster.disableFencing()
+        try cluster.configure(
+            1,
+            """
+            <clone id="webs"><meta_attributes id="m"><nvpair id="m-p" name="promotable" value="true"/></meta_attributes>\
+            <primitive id="web" class="ocf" provider="heartbeat" type="Dummy"/></clone>
+            """, in: .resources)
+        cluster.request(1, .setAttribute(.init(node: "n1", name: "master-web", value: "10", lifetime: .reboot)))
+        cluster.run(.seconds(2))
+        #expect(cluster.operations.last == "n1 web promote")
+        cluster.behavior = { _, _, operation in operation == "demote" ? (0, .seconds(3)) : nil }
+        let before = cluster.operations.count
+        try change(cluster, to: "blue")
+        try cluster.configure(1, "<rsc_location id='l' rsc='webs' node='n1' score='1'/>", in: .constraints)
+        cluster.run(.seconds(10))
+        #expect(cluster.operations[before...] == ["demote", "stop", "start", "promote"].map { "n1 web \($0)" }[...])
+    }
+
     @Test func changingTheAgentTypeRestartsTheResourceWithTheNewAgent() throws {
         let cluster = try pair()
         var calls: [String] = []

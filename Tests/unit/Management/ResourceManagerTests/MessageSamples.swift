@@ -47,7 +47,7 @@ enum MessageSamples {
             .fencingStepFinished(.init(request: .init("r"), number: 1), .poweredOff),
             .fencingEvidence(.init(request: .init("r"), evidence: .poweredOff(devices: ["a", "b"]))),
             .fencingEvidence(.init(request: .init("r"), evidence: .kernelPanic(device: "dump"))),
-            .notification(.proposed(IncidentReport(subject: "n", state: .down), id: "i")),
+            .notification(.proposed(IncidentReport(subject: "n", state: .down, incident: "h"), id: "i")),
             .notification(.claimed(id: "i", recipient: "a")),
             .notification(.finished(id: "i", recipient: "a", isDelivered: true)),
         ]

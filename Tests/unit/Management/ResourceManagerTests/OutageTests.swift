@@ -34,17 +34,18 @@ extension TestCluster {
         run(.seconds(3))
     }
 
-    fileprivate func edit(_ operation: CIBOperation) {
-        request(1, .changeCIB([operation], expectedVersion: nil))
+    fileprivate func edit(_ operation: CIBOperation, through node: Int = 1) {
+        request(node, .changeCIB([operation], expectedVersion: nil))
         run(.seconds(1))
     }
 
-    fileprivate func set(_ name: String, _ value: String, of resource: String = "web") throws {
+    fileprivate func set(_ name: String, _ value: String, of resource: String = "web", through node: Int = 1) throws {
         let set =
             "<meta_attributes id='\(resource)-m'><nvpair id='\(resource)-\(name)' name='\(name)' value='\(value)'/></meta_attributes>"
         edit(
-            .modify(try XMLElement(parsing: "<primitive id='\(resource)'>\(set)</primitive>"), in: .section(.resources))
-        )
+            .modify(
+                try XMLElement(parsing: "<primitive id='\(resource)'>\(set)</primitive>"), in: .section(.resources)),
+            through: node)
     }
 
     fileprivate func ban(_ resource: String = "web") throws {
@@ -108,6 +109,64 @@ private func meta(_ id: String, _ name: String, _ value: String) -> String {
         cluster.start(2)
         cluster.run(.seconds(20))
         #expect(cluster.notices.count == 2 && cluster.notices[1].hasSuffix("recovered after an unknown time"))
+    }
+
+    /// The node that joins knows nothing of the first message, and has its own account of the cold start.
+    @Test(arguments: [(1, 2), (2, 1)])
+    func incidentIsClosedByTheNodeThatReportedIt(first: Int, second: Int) throws {
+        let cluster = try fencedCluster(3)
+        try cluster.addNotification()
+        for node in [3, 2, 1] { cluster.crash(node) }
+        cluster.start(first)
+        cluster.run(.seconds(35))
+        cluster.start(second)
+        cluster.run(.seconds(20))
+        let incidents = cluster.alerts.map { (try? JSON(parsing: $0.invocation.standardInput))?["notice"]?["incident"] }
+        #expect(incidents.count == 2 && incidents.first == incidents.last)
+        #expect(cluster.notices.last?.hasPrefix("over: n\(first) started") == true)
+    }
+
+    /// Found by the simulator.
+    @Test(arguments: [("target-role", "Stopped", "Started"), ("is-managed", "false", "true")])
+    func serviceOnAnUnfencedNodeIsNotKnownToHaveBeenDown(name: String, off: String, on: String) throws {
+        let cluster = try fencedCluster(3)
+        cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
+        let host = try #require(cluster.nodes.firstIndex { $0.active.contains("web") }) + 1
+        let witness = host % 3 + 1
+        cluster.killDaemon(host)
+        cluster.run(.seconds(5))
+        for value in [off, on, off] { try cluster.set(name, value, through: witness) }
+        #expect(cluster.outages(on: witness) == Array(repeating: "web unconfirmed: n\(host) was lost", count: 2))
+    }
+
+    /// Found by the simulator.
+    @Test func refreshOfADisabledServiceThatStillRunsIsNoOutage() throws {
+        let cluster = try pairWithWeb()
+        cluster.scheduleDuration = .seconds(4)
+        try cluster.set("target-role", "Stopped")
+        cluster.request(1, .refresh(resource: "web", node: nil))
+        cluster.run(.milliseconds(500))
+        try cluster.set("target-role", "Started")
+        cluster.run(.seconds(20))
+        #expect(!cluster.operations.contains("n1 web stop") && cluster.outages(on: 2).isEmpty)
+    }
+
+    /// Found by the simulator.
+    @Test func rescheduledMonitorDoesNotRepeatAFailureThatIsOver() throws {
+        let cluster = try pairWithWeb()
+        try cluster.set("is-managed", "false")
+        cluster.lose("web", on: 1)
+        cluster.run(.seconds(15))
+        cluster.nodes[0].active.insert("web")
+        cluster.run(.seconds(15))
+        let (monitor, count) = ("web_monitor_10000", cluster.operations.count)
+        var wasPending = false
+        cluster.observer = { [unowned cluster] _ in
+            let entry = cluster.nodes[1].manager?.document.status.firstDescendant(id: monitor)
+            if entry?["op-status"] == "-1" { wasPending = true }
+        }
+        cluster.edit(.modify(try XMLElement(parsing: "<op id='web-monitor' timeout='33s'/>"), in: .section(.resources)))
+        #expect(cluster.operations[count...] == ["n1 web monitor"] && !wasPending)
     }
 
     @Test func minorityDoesNotClaimWhatItCannotKnow() throws {
