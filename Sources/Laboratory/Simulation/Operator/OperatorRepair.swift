@@ -48,9 +48,9 @@ struct OperatorRepair {
     }
 
     private func checkPresentState() {
-        // Otherwise the next fault would hide nearly every failure that the cluster has overlooked. A failure also runs
-        // the scheduler, which hides other mistakes, so only some runs get one.
-        if cluster.options.seed.isMultiple(of: 3) { cluster.nodes.indices.forEach(cluster.breakResource) }
+        guard truth.checkWhenQuiet(within: .seconds(20)), cluster.options.seed.isMultiple(of: 3) else { return }
+        // Among the random faults, the next one would hide nearly every failure that the cluster has overlooked.
+        cluster.nodes.indices.forEach(cluster.breakResource)
         truth.checkWhenQuiet(within: .seconds(20))
     }
 
