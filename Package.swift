@@ -389,7 +389,7 @@ let package = Package(
                     "AISRoutes",
                     ["AISClient", "AISLocks", "AISRequests", "AISTypes", "APIMessages", "ClusterTypes", "LocalAPI"]),
                 .executableTarget(
-                    name: "lockstepd", dependencies: ["NodeRuntime"], swiftSettings: strict,
+                    name: "lockstepd", dependencies: ["NodeRuntime", "SystemAccess"], swiftSettings: strict,
                     linkerSettings: lateLibraries),
             ]),
         // The command-line tools and the web UI.

@@ -34,3 +34,11 @@ package func directoriesAboveProgram() -> [String] {
     while parts.popLast() != nil, !parts.isEmpty { directories.append("/" + parts.joined(separator: "/")) }
     return directories
 }
+
+/// Returns the arguments of this process, beginning with its name.
+package func processArguments() -> [String] {
+    // Swift finds them through `environ`, and so finds none if a preloaded library has added a variable.
+    guard CommandLine.arguments.isEmpty else { return CommandLine.arguments }
+    let bytes = ((try? File("/proc/self/cmdline", flags: O_RDONLY).read(upTo: 16 << 20)) ?? []).dropLast()
+    return bytes.split(separator: 0, omittingEmptySubsequences: false).map { String(decoding: $0, as: UTF8.self) }
+}

@@ -12,10 +12,17 @@ struct Downtime: Sendable {
     /// For how long the service is known to have been down.
     var seconds = 0.0
     var certainty = Outage.Certainty.exact
+    /// For how long it may have been down in its unconfirmed outages.
+    private var unseenSeconds = 0.0
+
+    /// Whether the service may have been down for longer than this.
+    func mayExceed(_ limit: Double) -> Bool { certainty == .partial || seconds + unseenSeconds > limit }
 
     mutating func add(_ outage: Outage, lasting length: Double) {
+        if outage.certainty == .unconfirmed { unseenSeconds += outage.cause.isDiscovery ? .infinity : length }
         if outage.certainty != .unconfirmed { seconds += outage.certainty == .exact ? length : outage.confirmedSeconds }
-        if outage.certainty != .exact { certainty = seconds > 0 ? .partial : outage.certainty }
+        if outage.certainty == .partial || certainty == .exact { certainty = outage.certainty }
+        if certainty == .unconfirmed, seconds > 0 { certainty = .partial }
     }
 }
 

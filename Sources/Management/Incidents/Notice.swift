@@ -77,14 +77,14 @@ package struct Notice: Sendable, Equatable {
         case .down:
             return names(.down, "is", "are").map { "\($0) DOWN" }
                 ?? names(.outOfSight, "may", "may").map { "\($0) be DOWN" } ?? "quorum is lost"
-        case .unstable: return "recovered, but this keeps happening"
-        case .over:
+        case .unstable, .over:
             if let text = names(.disabled, "is", "are") { return "\(text) not running" }
             if let text = names(.unmanaged, "is", "are") { return "\(text) unmanaged and may be down" }
-            if impacts.contains(where: { $0.downtime.certainty != .exact }) { return "recovered after an unknown time" }
-            if let longest = impacts.map(\.downtime.seconds).max(), longest > 0 {
-                return "recovered after \(Outage.text(seconds: longest))"
-            }
+            if state == .unstable { return "recovered, but this keeps happening" }
+            // What runs on a remote node is out of sight for a moment whenever the member that connects to it is lost.
+            let longest = impacts.map(\.downtime.seconds).max() ?? 0
+            if impacts.contains(where: { $0.downtime.mayExceed(longest) }) { return "recovered after an unknown time" }
+            if longest > 0 { return "recovered after \(Outage.text(seconds: longest))" }
             return areOthersDown ? nil : "no service was interrupted"
         }
     }

@@ -8,13 +8,18 @@ package struct Outage: Sendable, Equatable {
         case failed(on: String)
         /// The cluster stopped or demoted the resource, to move it or because a dependency was unavailable.
         case stopped(on: String)
-        /// The resource was created, enabled or managed again, and has not run since.
+        /// The resource was created or enabled, and has not run since.
         case notStarted
+        /// The resource was down when maintenance ended, or when it became managed again.
+        case unmanaged
         /// The resource was already down when this node began to observe it, as after a power cut.
         case unobserved
 
         /// Whether the cluster or an administrator has brought it about.
-        var isPlanned: Bool { if case .stopped = self { true } else { self == .notStarted } }
+        var isPlanned: Bool { if case .stopped = self { true } else { self == .notStarted || self == .unmanaged } }
+
+        /// Whether the resource was found down, and so has been for an unknown time.
+        var isDiscovery: Bool { self == .unobserved || self == .unmanaged }
     }
 
     /// How much the recording node knows.
@@ -85,7 +90,8 @@ package struct Outage: Sendable, Equatable {
         case .nodeLost(let node): "\(node) was lost"
         case .failed(let node): "it failed on \(node)"
         case .stopped(let node): "the cluster stopped it on \(node)"
-        case .notStarted: "it had not been started"
+        case .notStarted: "it had not started"
+        case .unmanaged: "it was not running when it became managed again"
         case .unobserved: "it was not running when this node started or rejoined"
         }
     }

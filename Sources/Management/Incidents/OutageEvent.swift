@@ -23,7 +23,9 @@ package struct OutageEvent: Sendable, Equatable {
             let certainty = fields["certainty"]?.string.flatMap(Outage.Certainty.init)
         else { return nil }
         let node = fields["node"]?.string ?? ""
-        let causes: [Outage.Cause] = [.nodeLost(node), .failed(on: node), .stopped(on: node), .notStarted, .unobserved]
+        let causes: [Outage.Cause] = [
+            .nodeLost(node), .failed(on: node), .stopped(on: node), .notStarted, .unmanaged, .unobserved,
+        ]
         guard let cause = causes.first(where: { $0.code.name == fields["cause"]?.string }) else { return nil }
         self.step = step
         outage = Outage(
@@ -57,6 +59,7 @@ extension Outage.Cause {
         case .failed(let node): ("failed", node)
         case .stopped(let node): ("stopped", node)
         case .notStarted: ("not-started", nil)
+        case .unmanaged: ("unmanaged", nil)
         case .unobserved: ("unobserved", nil)
         }
     }

@@ -14,6 +14,8 @@ package struct OutageRecorder: Sendable {
         package var isQuorate = true
         /// Whether the DC has nothing left to do.
         package var isIdle = false
+        /// Whether every configured node is a member, has stopped its resources and left, or has been fenced.
+        package var isComplete = true
         /// Whether a node's results are current, or will be soon.
         package var isReachable: (_ node: String) -> Bool = { _ in true }
 
@@ -54,6 +56,8 @@ package struct OutageRecorder: Sendable {
     private enum Past: Equatable {
         case unobserved
         case running
+        /// It was unmanaged, and was not known to run.
+        case unmanaged
         /// It was not meant to run. If it was disabled while it ran, the values say where and when it stopped.
         case unwanted(node: String? = nil, since: Double = 0)
     }
@@ -67,6 +71,8 @@ package struct OutageRecorder: Sendable {
         /// Whether a start was requested since the service was last seen running.
         var isStarting = false
         var awaitsProbeSince: Double?
+        /// Whether only an old record says that it runs, as after maintenance or a restart of the daemon.
+        var isUnwatched = false
     }
 
     /// How long a probe may take before the state counts as unknown.
@@ -107,8 +113,10 @@ package struct OutageRecorder: Sendable {
         defer { services[id] = service }
         if case let nodes = reading.nodes, let node = nodes.first {
             let stopBegan = nodes == service.nodes ? service.stopBegan : nil
+            let isOld = service.past == .running ? service.isUnwatched : !service.isStarting
             service = Service(
-                past: .running, nodes: nodes, needsPromotion: reading.needsPromotion, stopBegan: stopBegan)
+                past: .running, nodes: nodes, needsPromotion: reading.needsPromotion, stopBegan: stopBegan,
+                isUnwatched: !reading.isMonitored && (isOld || reading.demand == .unmanaged))
             return end(id, .runs(on: node), at: moment.now)
         }
         // A promotion that has just been asked for interrupts nothing.
@@ -125,15 +133,17 @@ package struct OutageRecorder: Sendable {
             } else if service.past == .running, isDisabled {
                 let node = service.nodes.first { losses[$0] == nil && moment.isReachable($0) }
                 service = Service(past: .unwanted(node: node, since: service.stopBegan ?? moment.now))
-            } else if service.past == .running || service.past == .unobserved || ongoing[id] != nil {
-                service = Service(past: .unwanted())
+            } else if [.running, .unobserved, .unmanaged].contains(service.past) || ongoing[id] != nil {
+                service = Service(past: isDisabled ? .unwanted() : .unmanaged)
             }
             return end(id, isDisabled ? .disabled : .unmanaged, at: moment.now)
         }
 
         let hasFailed = reading.states.values.contains(.failed)
-        let isProved = service.isStarting || hasFailed || reading.states.values.contains(.starting)
-        let isOutOfSight = ongoing[id].map { !$0.isKnown } ?? (service.past == .unobserved)
+        let isStarting = service.isStarting || !reading.needsPromotion && reading.states.values.contains(.starting)
+        // What happens to other instances says nothing about one that is out of reach, or is being probed.
+        let isProved = (isStarting || hasFailed) && reading.unfencedNode == nil && unprobed.isEmpty
+        let isOutOfSight = ongoing[id].map { !$0.isKnown } ?? [.unobserved, .unmanaged].contains(service.past)
         let awaitsProbe = !isProved && (!unprobed.isEmpty || isOutOfSight && !reading.isProbedEverywhere)
         service.awaitsProbeSince = awaitsProbe && moment.isQuorate ? service.awaitsProbeSince ?? moment.now : nil
         var isKnown = moment.isQuorate
@@ -154,7 +164,7 @@ package struct OutageRecorder: Sendable {
         }
         current.wasKnown = current.wasKnown || isKnown
         current.isProved = current.isProved || isProved
-        if reading.unfencedNode != nil { current.mayHaveContinued = true }
+        if reading.unfencedNode != nil || !moment.isComplete { current.mayHaveContinued = true }
         let age = moment.now - current.start
         if !moment.isIdle { current.reactionDue = nil }
         let isAbandoned = moment.isIdle && moment.now >= current.reactionDue ?? moment.now
@@ -163,7 +173,7 @@ package struct OutageRecorder: Sendable {
             case .nodeLost, .failed: true
             // Every node that boots is without quorum for a moment.
             case .unobserved: isKnown || age >= Self.probeTime
-            case .stopped, .notStarted: hasFailed || isAbandoned || !isKnown || age >= Self.plannedTime
+            case .stopped, .notStarted, .unmanaged: hasFailed || isAbandoned || !isKnown || age >= Self.plannedTime
             }
         current.isAlarming = current.isAlarming || isAlarming
         if !current.isAlarming { undecided.insert(id) }
@@ -184,7 +194,8 @@ package struct OutageRecorder: Sendable {
         case .unobserved: (cause, start) = (.unobserved, service.awaitsProbeSince ?? start)
         case .unwanted(let node?, let since) where start - since < Self.restartTime:
             (cause, start) = (.stopped(on: node), since)
-        case .unwanted: if let node = reading.unfencedNode { cause = .nodeLost(node) }
+        case .unwanted: cause = reading.unfencedNode.map(Outage.Cause.nodeLost) ?? .notStarted
+        case .unmanaged: cause = reading.unfencedNode.map(Outage.Cause.nodeLost) ?? .unmanaged
         case .running:
             let node = service.nodes.first { losses[$0] != nil } ?? service.nodes.first ?? ""
             if losses[node] != nil || !moment.isReachable(node) {
@@ -199,15 +210,16 @@ package struct OutageRecorder: Sendable {
         }
         var outage = Outage(resource: id, cause: cause, begin: moment.wallTime - (moment.now - start))
         (outage.evidence, outage.isFenceDevice) = (evidence, reading.isFenceDevice)
-        var new = Ongoing(outage: outage, start: start, hasGap: cause == .unobserved)
+        var new = Ongoing(outage: outage, start: start, hasGap: cause.isDiscovery)
         new.reactionDue = moment.now + Self.schedulingTime
         switch cause {
         case .nodeLost(let node):
             new.outage.reach(.noticed, after: moment.now - start)
             (new.isProved, new.mayHaveContinued) = (fenced.contains(node), true)
             if new.isProved { new.outage.reach(.fenced(node), after: moment.now - start) }
-        case .failed, .stopped: new.isProved = true
-        case .notStarted, .unobserved: break
+        case .failed: (new.isProved, new.hasGap) = (true, service.isUnwatched)
+        case .stopped: new.isProved = true
+        case .notStarted, .unmanaged, .unobserved: break
         }
         return new
     }
@@ -260,11 +272,18 @@ package struct OutageRecorder: Sendable {
         for id in ongoing.keys { reach(.quorate, of: id, at: now) }
     }
 
-    /// Notes that the DC has requested a start. A promotion counts only as proof, because it has no phase of its own.
-    package mutating func startBegan(of id: String, isPromotion: Bool = false, at now: Double) {
+    /// Notes that the DC has requested a start.
+    ///
+    /// - Parameter needsPromotion: Whether the service works only once it is promoted.
+    package mutating func startBegan(of id: String, needsPromotion: Bool = false, at now: Double) {
+        if !needsPromotion { activationBegan(of: id) }
+        reach(.startBegan, of: id, at: now)
+    }
+
+    /// Notes that the DC has requested the start or promotion that makes a service work.
+    package mutating func activationBegan(of id: String) {
         if services[id]?.past != .running { services[id]?.isStarting = true }
         ongoing[id]?.isProved = true
-        if !isPromotion { reach(.startBegan, of: id, at: now) }
     }
 
     /// Notes that the DC has requested a stop or a demotion.

@@ -33,6 +33,8 @@ package struct ServiceReading: Sendable, Equatable {
     package var states: [String: State] = [:]
     /// A node on which it was last seen working, and which is out of reach but has not been fenced.
     package var unfencedNode: String?
+    /// Whether a recurring monitor has found it working on a reachable node.
+    package var isMonitored = false
     /// Whether every node that is expected to report has done so.
     package var isProbedEverywhere = true
 

@@ -46,7 +46,7 @@ extension ResourceManagerNode {
             quorum.annotate(&snapshot, options: configuration.options)
             HoldingRules(cluster).annotate(&snapshot)
             pacemaker.restrain(&snapshot)
-            HistoryClocks(cluster).align(&snapshot)
+            HistoryClocks(health.clockDifferences(in: cluster)).align(&snapshot)
             if operations.units.areConfigured { UnitDefaults.request(in: &snapshot) }
             if let wait = transitions.restarts.annotate(&snapshot, at: now) { emit(.arm(.restartBackoff, after: wait)) }
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))

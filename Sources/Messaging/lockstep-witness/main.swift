@@ -1,4 +1,5 @@
 internal import Glibc
+internal import SystemAccess
 
 signal(SIGPIPE, SIG_IGN)
-exit(WitnessCommand.run(arguments: Array(CommandLine.arguments.dropFirst())))
+exit(WitnessCommand.run(arguments: Array(processArguments().dropFirst())))

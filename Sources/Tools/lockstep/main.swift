@@ -10,6 +10,7 @@ internal import Demonstration
 internal import Glibc
 internal import PacemakerTools
 internal import SimulateCommand
+internal import SystemAccess
 internal import ToolReports
 
 signal(SIGPIPE, SIG_IGN)
@@ -26,7 +27,7 @@ while let text = entry.pointee {
 }
 /// Returns the name as typed if the executable was invoked under `name`, and otherwise `name` itself.
 @Sendable func programName(_ name: String) -> String {
-    let typed = CommandLine.arguments.first ?? name
+    let typed = processArguments().first ?? name
     return typed == name || typed.hasSuffix("/" + name) ? typed : name
 }
 var console = ToolConsole.ofLocalHost { [environment] in
@@ -39,7 +40,7 @@ var console = ToolConsole.ofLocalHost { [environment] in
             }
         }
 }
-console.program = CommandLine.arguments.first ?? ""
+console.program = processArguments().first ?? ""
 /// Returns `LOCKSTEP_ROOT`. It is read on each call, because `--root` sets the variable after startup.
 @Sendable func root() -> String? { getenv("LOCKSTEP_ROOT").map { String(cString: $0) } }
 @Sendable func place() -> ServiceSocketLocation { root().map { .directory(NodeDirectory(root: $0).run) } ?? .machine }
@@ -97,4 +98,4 @@ let hosted = [
         ]
     ) { runDemoCommand(arguments: $0) },
 ]
-exit(runProgram(arguments: CommandLine.arguments, environment: environment, hosted: hosted))
+exit(runProgram(arguments: processArguments(), environment: environment, hosted: hosted))

@@ -11,6 +11,7 @@ from harness import wait_until
 from harness.lab import CLUSTER
 from harness.network import both_ways
 from operating import faults, repair, reports
+from operating.layer import REMOTE
 
 # By how many seconds a reported outage may differ from the client's.
 TOLERANCE = 3
@@ -32,6 +33,8 @@ class Client:
     def __init__(self, truth):
         self.began, self._truth, self._closed = time.monotonic(), truth, threading.Event()
         self.services = self.available()
+        # These are out of the cluster's sight for a moment when the member that connects to their node is lost.
+        self._remote = {name for name, node in reports.clients_view(truth.serving()) if node == REMOTE}
         self.downtimes, self._last_failures = collections.Counter(), {}
         threading.Thread(target=self._run, daemon=True).start()
 
@@ -59,7 +62,7 @@ class Client:
             if name not in reported and seen:
                 yield f"{source} omits that {name} was down for {seen:.1f} s"
             elif said is None:
-                if name in reported and name in drill.survivors and drill.unnoticed < math.inf:
+                if name in reported and name in drill.survivors and drill.unnoticed < math.inf and (seen or name not in self._remote):
                     yield f"{source} does not say for how long {name} was down, although a member saw it"
             elif not seen - drill.unnoticed - TOLERANCE <= said <= longest + TOLERANCE:
                 yield f"{source} says that {name} was down for {said:.1f} s, but the client saw {seen:.1f} s"

@@ -209,7 +209,7 @@ extension FencingProgress {
 
 extension FencingOutcome {
     var json: JSON {
-        let isGood = result == .succeeded || result == .spared
+        let isGood = result == .succeeded
         return .object([
             "target": .string(target), "action": .string(action.rawValue), "succeeded": .bool(isGood),
             "reason": isGood ? nil : .string(result.description), "by": executor.map(JSON.string),

@@ -144,8 +144,10 @@ struct ClientRequests: Sendable {
                 number: awaitMessage(for: id))
             return [.send(.deviceCheckRequested(check))]
         case .fencingHistory:
+            // An operation that turned out to be unnecessary is neither a success nor a failure.
+            let outcomes = fencing.fencer.history.filter { !$0.wasAlreadyDown && $0.result != .spared }
             return [
-                .respond(id, .fencingHistory(try access.visible(fencing.fencer.history.filter { !$0.wasAlreadyDown })))
+                .respond(id, .fencingHistory(try access.visible(outcomes)))
             ]
         case .forgetFencing(let node):
             try cluster.requireMembership()

@@ -126,11 +126,14 @@ struct Outages: Sendable {
     }
 
     mutating func actionBegan(_ order: ActionRequest, in cluster: ClusterView) {
-        guard order.cancels == nil, let id = catalog.service(ofHistory: order.request.resource)?.id else { return }
-        let now = cluster.now.seconds
+        guard order.cancels == nil, let service = catalog.service(ofHistory: order.request.resource) else { return }
+        let (id, now) = (service.id, cluster.now.seconds)
         switch order.request.operation {
-        case "start", "promote":
-            recorder.startBegan(of: id, isPromotion: order.request.operation == "promote", at: now)
+        case "start":
+            recorder.startBegan(of: id, needsPromotion: service.needsPromotion, at: now)
+            changed.insert(id)
+        case "promote":
+            recorder.activationBegan(of: id)
             changed.insert(id)
         case "stop", "demote": recorder.stopBegan(of: id, on: cluster.name(of: order.place), at: now)
         default: break
@@ -161,6 +164,11 @@ struct Outages: Sendable {
         let wallTime = Double(cluster.wallTime.seconds) + Double(cluster.wallTime.nanoseconds) / 1e9
         var moment = OutageRecorder.Moment(now: cluster.now.seconds, wallTime: wallTime)
         (moment.isQuorate, moment.isIdle) = (isQuorate, surroundings.isIdle)
+        moment.isComplete = cluster.settings.nodes.allSatisfy {
+            presence[cluster.name(of: $0.id)] != nil
+                || states.nodes[$0.id.stateID]?.hasLeftCleanly == true
+                    && LeftRunningNote(of: $0.id, in: cluster.document) == nil
+        }
         moment.isReachable = { [presence] in presence[$0] != nil }
         let expected = max(cluster.members.count, surroundings.ringSize) + catalog.connectionCount
         var effects: [ComponentEffect] = []
@@ -229,6 +237,7 @@ struct Outages: Sendable {
                     reading.unfencedNode = min(node.name, reading.unfencedNode ?? node.name)
                 }
                 guard presence[node.name] == .current else { continue }
+                if mayWork, record.isMonitored { reading.isMonitored = true }
                 let isIgnored = record.failedOperation.map(service.ignoredOperations.contains) ?? false
                 let effective = isIgnored ? max(state, .started) : record.state
                 reading.states[node.name] = max(effective, reading.states[node.name] ?? effective)

@@ -23,6 +23,8 @@ struct ServiceStates: Sendable {
         /// The state before a failure, which still holds if failures of `failedOperation` are ignored.
         var beforeFailure: ServiceReading.State?
         var failedOperation: String?
+        /// Whether a recurring monitor has found it working.
+        var isMonitored = false
     }
 
     struct Place: Hashable {
@@ -113,7 +115,7 @@ struct ServiceStates: Sendable {
         let states = history.reversed().lazy.compactMap { record in state(after: record).map { (record, $0) } }
         guard let (last, state) = states.first else { return Record(state: .unprobed) }
         guard let failure = state == .failed ? last : unrecoveredFailure(in: history) else {
-            return Record(state: state)
+            return Record(state: state, isMonitored: last.isRecurringOperation && state >= .started)
         }
         let before = states.first { $0.1 != .failed }?.1
         return Record(state: .failed, beforeFailure: before, failedOperation: failure["operation"])

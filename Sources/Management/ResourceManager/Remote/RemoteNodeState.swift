@@ -13,7 +13,7 @@ import XMLTree
 /// generation, which also invalidates its private and dampened attributes (see `AttributeOwner`).
 struct RemoteNodeState {
     /// The attribute with the ID of the member that connected last. Pacemaker does not have it.
-    private static let hostAttribute = "connection_host"
+    private static let hostAttribute = HistoryClocks.hostAttribute
 
     private let node: NodeStateID
     private let cluster: ClusterView

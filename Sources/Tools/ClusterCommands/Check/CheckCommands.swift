@@ -37,6 +37,12 @@ package let checkLevel = CommandLevel(
 
 private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     let present = try session.clusterSnapshot(of: session.connection().document())
+    // Its resources are neither running nor stopped, so any prediction about them would be a guess.
+    if let node = present.status.nodes.first(where: \.isUnclean) {
+        throw CommandFailure(
+            .failure, "cannot simulate another failure, because \(node.name) has failed and has not been fenced yet",
+            advice: "To see which resources are down, and what to do, run: \(session.programName) status")
+    }
     var settings = try? LocalCorosyncConfiguration(session).settings
     // A CIB file may come from another cluster.
     if try !session.connection().isLive,
@@ -102,6 +108,17 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
             "this assumes that \(list(unknown, last: "and")) can still fence a node that has lost power. To record "
                 + "whether that is true, set the device's meta-attribute independent-power")
     }
+    let remote = remoteNodes(in: present.status, among: arguments.words.isEmpty ? nil : losses)
+    if !remote.isEmpty {
+        session.console.warning("the loss of remote nodes is not simulated: \(list(remote.map(\.name), last: "and"))")
+    }
+    for node in remote where node.kind == .remote && present.status.summary.options.isFencingEnabled {
+        guard !trial.fencing.canFence(node.name, from: trial.members, hasMajority: true),
+            present.status.instances.contains(where: { $0.places.contains { $0.node == node.name } })
+        else { continue }
+        session.console.warning("if \(node.name) fails, no device can fence it, and its resources stay down")
+        if arguments.words.isEmpty { isSafe = false }
+    }
     for warning in domainWarnings(losses, present.status) { session.console.warning(warning) }
     if activity?.hasOlderMember == true {
         session.console.warning(
@@ -126,16 +143,21 @@ private func namedLosses(_ word: String, _ members: [String], _ domains: Failure
         advice: isAttribute ? "For each value of the attribute, write \(word)=" : suggestion(for: name, among: members))
 }
 
+/// Returns the remote nodes in the failure domains of `losses`, or all but the guest nodes if that is `nil`.
+private func remoteNodes(in status: ClusterStatus, among losses: [FailoverPrediction.Loss]?) -> [NodeCondition] {
+    guard let losses else { return status.nodes.filter { $0.kind == .remote } }
+    let names = losses.flatMap { if case .domain(let domain) = $0 { domain.nodes } else { [String]() } }
+    return status.nodes.filter { $0.isRemote && names.contains($0.name) }
+}
+
 /// Returns what the simulation of failure domains cannot know.
 private func domainWarnings(_ losses: [FailoverPrediction.Loss], _ status: ClusterStatus) -> [String] {
-    let nodes = losses.flatMap { if case .domain(let domain) = $0 { domain.nodes } else { [String]() } }
-    let remote = status.nodes.filter { $0.isRemote && nodes.contains($0.name) }.map(\.name)
-    var warnings = remote.isEmpty ? [] : ["the loss of remote nodes is not simulated: \(list(remote, last: "and"))"]
     let options = status.summary.options
-    if !nodes.isEmpty, options.isFencingEnabled, !options.countsOnWatchdogs {
-        warnings.append(
-            "this assumes that the fence devices still work. A BMC that loses power with its rack cannot confirm "
-                + "that its node is off, and no resource is recovered from that node until another device does.")
-    }
-    return warnings
+    guard losses.contains(where: { if case .domain = $0 { true } else { false } }), options.isFencingEnabled,
+        !options.countsOnWatchdogs
+    else { return [] }
+    return [
+        "this assumes that the fence devices still work. A BMC that loses power with its rack cannot confirm "
+            + "that its node is off, and no resource is recovered from that node until another device does."
+    ]
 }

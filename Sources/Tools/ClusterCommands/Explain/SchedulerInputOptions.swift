@@ -47,8 +47,7 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
         // Interpret the live CIB as the daemon does. A file is evaluated as it is, because it may come from another
         // cluster manager.
         do throws(CIBFailure) {
-            let cib = try CIBDocument(document)
-            document = NormalizedConfiguration(cib).snapshot(of: cib)
+            document = session.liveSnapshot(of: try CIBDocument(document))
         } catch { throw CommandFailure(error) }
     } else {
         document = CIBDocument.upgradedRoot(of: document)

@@ -99,6 +99,7 @@ private func noteGaps(_ events: [TimelineEvent], since begin: Double, _ console:
     guard let (last, start) = absences.last else { return }
     console.note(
         "this node was down for some or all of the time from \(text(last)) to \(text(start))"
-            + (absences.count > 1 ? " (and \(absences.count - 1) more times before that)" : "")
+            + (absences.count > 1
+                ? " (and \(absences.count == 2 ? "once" : "\(absences.count - 1) times") before that)" : "")
             + "; outages in that period are unknown here, but a node that was up has them")
 }

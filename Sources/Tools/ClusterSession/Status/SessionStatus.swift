@@ -1,9 +1,10 @@
+internal import APIMessages
 package import CIB
 package import ClusterTypes
 package import CommandLineSupport
 package import Scheduler
 package import ToolReports
-internal import XMLTree
+package import XMLTree
 
 /// The scheduler input for a cluster and the status derived from it, calculated once and shared.
 package struct ClusterSnapshot {
@@ -42,7 +43,7 @@ extension Session {
     ) throws(CommandFailure) -> SchedulerInput {
         let root: XMLElement
         if try connection().isLive {
-            root = NormalizedConfiguration(document).snapshot(of: document)
+            root = liveSnapshot(of: document)
         } else {
             do { root = try CIBDocument.upgradedForm(of: document.root).root } catch { throw CommandFailure(error) }
         }
@@ -50,6 +51,21 @@ extension Session {
         var input = SchedulerInput(cib: root, now: now, options: options)
         input.utcOffset = TimeText.local.offset(now.seconds)
         return input
+    }
+
+    /// Returns a live CIB as the daemon gives it to the scheduler, with the times on this node's clock.
+    package func liveSnapshot(of document: CIBDocument) -> XMLElement {
+        var root = NormalizedConfiguration(document).snapshot(of: document)
+        // Only the age of a failure depends on the clocks, and most calls can do without asking the daemon.
+        let hasFailures = document.status.children.contains { state in
+            (state.child("transient_attributes")?.children ?? []).contains { set in
+                set.children.contains { $0["name"].flatMap(FailureAttribute.parse) != nil }
+            }
+        }
+        if hasFailures, let activity = try? connection().activity() {
+            HistoryClocks(activity.clockDifferences).align(&root)
+        }
+        return root
     }
 }
 

@@ -37,7 +37,9 @@ private final class Timeline {
 
     func finish(_ action: String, _ resource: String, on node: String) {
         if action == "start" { context.outages.startBegan(of: resource, at: context.now) }
-        change(resource) { $0.states[node] = action == "start" ? .started : .stopped }
+        change(resource) {
+            ($0.states[node], $0.isMonitored) = action == "start" ? (.started, true) : (.stopped, false)
+        }
     }
 
     func fail(_ resource: String, on node: String = "n1", in operation: String = "monitor") {
@@ -71,6 +73,31 @@ private final class Timeline {
             #expect(text.contains(part))
         }
         #expect(timeline.tracker.reviewInterval == nil)
+    }
+
+    @Test(arguments: [(1.0, "3.00 s"), (5.0, "an unknown time")])
+    func serviceThatWasOutOfSightMattersOnlyIfThatLastedLongest(unseen: Double, length: String) {
+        let timeline = Timeline(("web", "n1"), ("vip", "n1"))
+        timeline.lose("n1")
+        for second in 1...5 {
+            timeline.wait(1)
+            if Double(second) == unseen { timeline.change("vip") { $0.states["n1"] = .started } }
+            if second == 3 { timeline.finish("start", "web", on: "n2") }
+        }
+        timeline.wait(10)
+        #expect(timeline.subjects == ["n1 was lost; recovered after \(length)"])
+    }
+
+    @Test func certainDowntimeIsReportedAfterAnUnconfirmedOutage() {
+        let timeline = Timeline(("web", "n1"))
+        timeline.lose("n1")
+        timeline.change("web") { $0.states["n1"] = .started }
+        timeline.fail("web")
+        timeline.wait(2)
+        timeline.finish("start", "web", on: "n1")
+        timeline.wait(10)
+        let text = timeline.notices.first?.json["text"]?.string ?? ""
+        #expect(text.contains("web runs on n1. It was down for an unknown time (at least 2.00 s)."))
     }
 
     @Test func plannedStopNeitherCausesNorProlongsAnIncident() {

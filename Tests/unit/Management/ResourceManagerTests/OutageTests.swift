@@ -140,6 +140,29 @@ private func meta(_ id: String, _ name: String, _ value: String) -> String {
     }
 
     /// Found by the simulator.
+    @Test func serviceMayRunOnANodeThatHasNeitherJoinedNorBeenFenced() throws {
+        let cluster = try fencedCluster(3)
+        cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
+        for node in 1...3 { cluster.killDaemon(node) }
+        for node in 2...3 { cluster.start(node) }
+        cluster.run(.seconds(40))
+        try cluster.set("is-managed", "false", through: 2)
+        #expect(
+            cluster.nodes[0].active == ["web"] && cluster.outages(on: 2).map { $0.prefix(15) } == ["web unconfirmed"])
+    }
+
+    @Test func nodeThatReturnsBeforeItIsFencedHasNoSuccessInTheFencingHistory() throws {
+        let cluster = try fencedCluster(3)
+        cluster.fenceBehavior = { _ in (1, .seconds(3)) }
+        cluster.pause(3, for: .seconds(1))
+        cluster.run(.seconds(10))
+        #expect(cluster.nodes[0].reports.contains { $0.contains("n3 was not fenced") })
+        let id = cluster.request(1, .fencingHistory)
+        guard case .fencingHistory(let outcomes) = cluster.response(1, id) else { throw CancellationError() }
+        #expect(outcomes.isEmpty)
+    }
+
+    /// Found by the simulator.
     @Test func refreshOfADisabledServiceThatStillRunsIsNoOutage() throws {
         let cluster = try pairWithWeb()
         cluster.scheduleDuration = .seconds(4)
@@ -243,6 +266,39 @@ private func meta(_ id: String, _ name: String, _ value: String) -> String {
         #expect(cluster[2].status.outages == ["web": .down])
     }
 
+    @Test(arguments: [
+        ("is-managed", "false", "true", "it was not running when it became managed again"),
+        ("maintenance", "true", "false", "it failed on n1"),
+    ])
+    func deathWhileUnmanagedIsAnOutageOfUnknownLength(name: String, off: String, on: String, reason: String) throws {
+        let cluster = try pairWithWeb()
+        try cluster.set(name, off)
+        cluster.lose("web", on: 1)
+        cluster.run(.seconds(15))
+        try cluster.set(name, on)
+        cluster.run(.seconds(5))
+        #expect(cluster.outages(on: 2) == ["web partial: \(reason)"])
+    }
+
+    @Test func deathWhileNoDaemonRanIsAnOutageOfUnknownLength() throws {
+        let cluster = try pairWithWeb()
+        for node in [2, 1] { cluster.killDaemon(node) }
+        cluster.lose("web", on: 1)
+        for node in 1...2 { cluster.start(node) }
+        cluster.run(.seconds(5))
+        for node in 1...2 { #expect(cluster.outages(on: node).map { $0.prefix(11) } == ["web partial"]) }
+    }
+
+    @Test func powerCutInMaintenanceIsRecordedWhenThatEnds() throws {
+        let cluster = try pairWithWeb()
+        try cluster.set("maintenance", "true")
+        for node in 1...2 { cluster.crash(node) }
+        for node in 1...2 { cluster.start(node) }
+        cluster.run(.seconds(10))
+        try cluster.set("maintenance", "false")
+        #expect(cluster.outages(on: 1) == ["web partial: it was not running when it became managed again"])
+    }
+
     @Test func resourceThatNeverStartsIsDownUntilItIsDeleted() throws {
         let cluster = try pairWithWeb()
         cluster.behavior = { _, resource, operation in
@@ -252,7 +308,7 @@ private func meta(_ id: String, _ name: String, _ value: String) -> String {
         cluster.run(.seconds(3))
         #expect(cluster[2].status.outages == ["new": .down])
         cluster.edit(.delete(XMLElement("primitive", ["id": "new"]), in: .section(.resources)))
-        #expect(cluster[2].status.outages.isEmpty && cluster.outages(on: 2) == ["new exact: it had not been started"])
+        #expect(cluster[2].status.outages.isEmpty && cluster.outages(on: 2) == ["new exact: it had not started"])
     }
 
     @Test(arguments: [

@@ -80,6 +80,53 @@ import XMLTree
         #expect(try run("--root \(root) check survive n1", on: cluster).status == 0)
     }
 
+    @Test func nothingIsPredictedWhileANodeIsUnclean() throws {
+        cluster.stored = try StatusFixture.document(secondHistory: StatusFixture.running)
+        let outcome = try run("--root \(root) check survive", on: cluster)
+        #expect(outcome.status == 1 && outcome.output.isEmpty && outcome.errors.contains("n2 has failed"))
+    }
+
+    @Test(arguments: [("n1 n2", 1), ("n1 n2 far", 0)])
+    func remoteNodeThatCannotBeFencedIsARisk(hosts: String, status: Int32) throws {
+        try addDevices(["aws"])
+        try type("resource param aws set pcmk_host_list '\(hosts)'")
+        let (start, agent) = ("start 0 0 0 9 0", #"provider="pacemaker" type="remote""#)
+        let connection = StatusFixture.history("far", "x", start).replacing(
+            #"provider="heartbeat" type="x""#, with: agent)
+        let state = """
+            <node_state id="far" uname="far" remote_node="true" in_ccm="true"><lrm id="far"><lrm_resources>\
+            \(StatusFixture.history("job", "Dummy", start))</lrm_resources></lrm></node_state>
+            """
+        let parts: [(String, CIBSection)] = [
+            (#"<primitive id="far" class="ocf" \#(agent)/>"#, .resources), (state, .status),
+            (#"<primitive id="job" class="ocf" provider="heartbeat" type="Dummy"/>"#, .resources),
+        ]
+        let history =
+            #"<node_state id="1"><lrm id="x"><lrm_resources>\#(connection)</lrm_resources></lrm></node_state>"#
+        _ = try cluster.change(
+            parts.map { .create(try XMLElement(parsing: $0), in: .section($1)) }
+                + [.modify(try XMLElement(parsing: history), in: .section(.status))], expecting: nil)
+        let outcome = try run("--root \(root) check survive", on: cluster)
+        #expect(outcome.status == status && outcome.errors.contains("remote nodes is not simulated: far"))
+        #expect(outcome.errors.contains("if far fails, no device can fence it") == (status == 1))
+    }
+
+    /// n2 has banned `web` by a failure that only its slow clock makes look old.
+    @Test(arguments: [(-1_000_000_000_000, 1), (0, 0)] as [(Int64, Int32)])
+    func failuresExpireByTheClockOfTheirNode(difference: Int64, status: Int32) throws {
+        try type("configure rsc_defaults failure-timeout=1h migration-threshold=1")
+        let pairs = [("fail-count", "1"), ("last-failure", "1000")].map {
+            #"<nvpair id="\#($0)" name="\#($0)-web#monitor_10000" value="\#($1)"/>"#
+        }
+        let state = """
+            <node_state id="2"><transient_attributes id="2"><instance_attributes id="status-2">\(pairs.joined())\
+            </instance_attributes></transient_attributes></node_state>
+            """
+        _ = try cluster.change([.modify(try XMLElement(parsing: state), in: .section(.status))], expecting: nil)
+        cluster.activities[0].clockDifferences = ["n2": difference]
+        #expect(try run("--root \(root) check survive n1", on: cluster).status == status)
+    }
+
     @Test func levelThatNeedsTheBMCAndAPDUFailsWithTheBMC() throws {
         try addDevices(["ipmilan", "apc_snmp"])
         try type("configure fencing_topology n1: ipmilan,apc_snmp")
