@@ -74,7 +74,12 @@ final class TruthChecker {
         let shown = status.instances.filter { $0.places.contains { $0.node == name } }
         var lies: [String] = []
         for resource in machine.active where !released.contains(resource) {
-            if !shown.contains(where: { $0.name == resource }) {
+            // Its monitor has the new parameters, in case the administrator has applied them by hand.
+            let isOutdated = status.instances.contains {
+                $0.name == resource && !$0.isManaged
+                    && machine.parameters[resource] != [Self.parameter(in: $0.definition)]
+            }
+            if !isOutdated, !shown.contains(where: { $0.name == resource }) {
                 lies.append("\(resource) runs on \(name), but the status does not show it there")
             }
         }

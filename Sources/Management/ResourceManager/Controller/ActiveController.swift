@@ -21,9 +21,10 @@ struct ActiveController: Sendable {
     private var owedNotifications = OwedNotifications()
     private var retries = FailureRetries()
     private var hasAnnouncedRetries = false
-    /// Whether a node has been fenced since the scheduler computed the current transition. That erases the node's
-    /// history, so the next run can find more to do: what a node in maintenance ran becomes managed again.
-    private var hasFenced = false
+    /// Why the scheduler may find more to do after the current transition, even if that goes as planned. Fencing erases
+    /// a node's history, so what it ran in maintenance mode becomes managed again. A node's promotion score counts only
+    /// once the clone has been probed there.
+    private var reasonForAnotherRun: String?
 
     init(lastSchedule: UInt64) { scheduler = SchedulerTrigger(lastNumber: lastSchedule) }
 
@@ -63,9 +64,9 @@ struct ActiveController: Sendable {
         case .timerFired, .changesSettled: break
         }
         if context.isSettled { transition?.startActions(with: &dispatcher, in: context, into: &effects) }
-        if hasFenced, transition?.run.isFinished ?? true {
-            hasFenced = false
-            reschedule(.soft, reason: "a node was fenced", into: &effects)
+        if let reason = reasonForAnotherRun, transition?.run.isFinished ?? true {
+            reasonForAnotherRun = nil
+            reschedule(.soft, reason: reason, into: &effects)
         }
         scheduler.startIfDue(in: context, into: &effects)
         announceActivity(into: &effects)
@@ -179,7 +180,15 @@ struct ActiveController: Sendable {
         let run = TransitionRun(id: id, graph: graph, dcName: context.settings.nodeName)
         transition = ActiveTransition(run, staleComponents: stale, replacing: transition)
         dispatcher.reset(takingOver: takenOver)
-        hasFenced = false
+        reasonForAnotherRun = nil
+        for entry in finished.completed { noteProbe(entry) }
+    }
+
+    private mutating func noteProbe(_ entry: InFlightActions.Entry) {
+        guard entry.request.operation == "monitor", !entry.recurs, entry.request["CRM_meta_promoted_max"] != nil else {
+            return
+        }
+        reasonForAnotherRun = "\(entry.resource) has been probed"
     }
 
     /// Returns the operations in the current transition that must wait for the running operation `entry`.
@@ -218,6 +227,7 @@ struct ActiveController: Sendable {
                 return reschedule(.soft, reason: "\(report.key) failed", into: &effects)
             }
             dispatcher.takenOver.end(report.transitionKey)
+            if let entry { noteProbe(entry) }
             // The shutdown lock forced the resource onto this node, although another node may be preferred.
             if entry?.request.shutdownLock != nil, report.key.operation == "start" {
                 reschedule(.soft, reason: "the shutdown lock of \(report.key.resource) was released", into: &effects)
@@ -266,7 +276,7 @@ struct ActiveController: Sendable {
                 }
                 if !guests.isEmpty { effects.append(.markGuestsDown(guests)) }
                 transition?.end(action, isAsExpected: true)
-                hasFenced = outcome.action != .on || hasFenced
+                if outcome.action != .on { reasonForAnotherRun = "a node was fenced" }
             }
             // The transition did not expect fencing that an administrator or another DC requested. A scheduler run in
             // progress still assumes that the node must be fenced.

@@ -1,4 +1,5 @@
 internal import APIMessages
+import Agents
 import CIB
 import CIBReading
 import ClusterTypes
@@ -48,6 +49,7 @@ struct ShutdownSequence: Sendable {
     private var leavesLast = false
     // The remaining state is valid for one membership.
     private var permission = Permission.missing
+    private var hasAskedForProbes = false
     private var sent: DepartureNotice.Stage?
     private var readyMembers: Set<NodeID> = []
 
@@ -59,7 +61,7 @@ struct ShutdownSequence: Sendable {
 
     // MARK: - Events. The caller must call `advance` after each of them.
 
-    mutating func groupChanged() { (permission, sent, readyMembers) = (.missing, nil, []) }
+    mutating func groupChanged() { (permission, hasAskedForProbes, sent, readyMembers) = (.missing, false, nil, []) }
 
     mutating func permitted(isRunningActions: Bool) {
         permission = isRunningActions ? .outdated : .granted
@@ -94,6 +96,9 @@ struct ShutdownSequence: Sendable {
     mutating func advance(_ facts: Facts, in cluster: ClusterView) -> [ComponentEffect] {
         obstacle = lockHolders == .stopping ? .lockHolders : nil
         guard cluster.isSettled, !facts.isBusy else { return [] }
+        if permission == .granted, !hasAskedForProbes, !Self.whatIsLeft(facts, in: cluster).forgotten.isEmpty {
+            (permission, hasAskedForProbes) = (.outdated, true)
+        }
         if permission == .outdated {
             permission = .missing
             return [.send(.reconsider(reason: "\(cluster.settings.nodeName) is shutting down"))]
@@ -103,7 +108,8 @@ struct ShutdownSequence: Sendable {
             lockHolders = .stopping
             return [.emit(.stopLockHolders)]
         }
-        let left = cluster.document.nodeState(of: cluster.settings.node).map(resourcesThatMayBeActive) ?? []
+        let (recorded, forgotten) = Self.whatIsLeft(facts, in: cluster)
+        let left = recorded + forgotten
         if !left.isEmpty, cluster.settings.watchdog != nil, facts.hasHadQuorum,
             let effects = writeNote(of: left, facts, in: cluster)
         {
@@ -124,6 +130,17 @@ struct ShutdownSequence: Sendable {
         let notice = DepartureNotice(stage: .final, leftRunning: left, unrecorded: unrecorded)
         return (left.isEmpty ? [] : [.log(.warning, "exiting without stopping \(names)")])
             + [cluster.protocolVersion >= 4 ? .send(.departing(notice)) : .depart]
+    }
+
+    /// Returns the resources that may be active according to the CIB, and the configured ones that only the inventory
+    /// has, because a refresh has erased their history.
+    private static func whatIsLeft(_ facts: Facts, in cluster: ClusterView) -> (recorded: [String], forgotten: [String])
+    {
+        let recorded = cluster.document.nodeState(of: cluster.settings.node).map(resourcesThatMayBeActive) ?? []
+        let forgotten = Set(facts.resourcesThatMayRun).subtracting(recorded).filter {
+            cluster.document.section(.resources)?.firstDescendant(id: baseName($0)) != nil
+        }
+        return (recorded, forgotten.sorted())
     }
 
     /// Returns `nil` once the note is durable.

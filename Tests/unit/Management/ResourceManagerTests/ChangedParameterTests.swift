@@ -78,6 +78,30 @@ import XMLTree
         #expect(cluster.operations[before...] == ["demote", "stop", "start", "promote"].map { "n1 web \($0)" }[...])
     }
 
+    /// Found by the simulator: the promotion waited for `cluster-recheck-interval`.
+    @Test func permanentPromotionScoreTakesEffectOnceItsNodeHasBeenProbed() throws {
+        let cluster = TestCluster(2)
+        cluster.start(1)
+        cluster.start(2)
+        cluster.run(.milliseconds(100))
+        try cluster.disableFencing()
+        cluster.request(1, .setAttribute(.init(node: "n2", name: "master-web", value: "10", lifetime: .forever)))
+        cluster.request(1, .setAttribute(.init(node: "n1", name: "standby", value: "on", lifetime: .forever)))
+        cluster.shutDown(2)
+        cluster.run(.seconds(2))
+        try cluster.configure(
+            1,
+            """
+            <clone id="webs"><meta_attributes id="m"><nvpair id="m-p" name="promotable" value="true"/></meta_attributes>\
+            <primitive id="web" class="ocf" provider="heartbeat" type="Dummy"/></clone>
+            """, in: .resources)
+        cluster.run(.seconds(2))
+        cluster.behavior = { _, _, operation in operation == "monitor" ? (7, .seconds(2)) : nil }
+        cluster.start(2)
+        cluster.run(.seconds(5))
+        #expect(cluster.operations.last == "n2 web promote")
+    }
+
     @Test func changingTheAgentTypeRestartsTheResourceWithTheNewAgent() throws {
         let cluster = try pair()
         var calls: [String] = []

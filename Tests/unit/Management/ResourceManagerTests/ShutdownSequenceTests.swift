@@ -44,6 +44,18 @@ import Testing
         #expect(cluster[1].status.shutdownObstacle == .leftRunningNote)
     }
 
+    /// Found by the simulator: the node disarmed its watchdog, and the others took it for reset.
+    @Test func refreshDoesNotHideWhatANodeLeavesRunning() throws {
+        let cluster = try TestCluster.withWatchdogs()
+        cluster.setOption("maintenance-mode", "true")
+        cluster.nodes[1].isDiskFrozen = true
+        cluster.shutDown(1)
+        cluster.run(.seconds(30))
+        cluster.request(1, .refresh(resource: nil, node: nil))
+        cluster.run(.seconds(30))
+        #expect(cluster.nodes[0].exit == nil && cluster[1].status.shutdownObstacle == .leftRunningNote)
+    }
+
     @Test func nodeWithFrozenDiskCanLeaveResourcesRunning() throws {
         let cluster = try TestCluster.withWatchdogs()
         cluster.setOption("maintenance-mode", "true")
