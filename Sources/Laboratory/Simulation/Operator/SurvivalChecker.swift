@@ -100,7 +100,8 @@ struct SurvivalChecker {
     private func mistakes(in prediction: [String: Bool]) -> [String] {
         prediction.keys.sorted().filter { resource in
             // The prediction for a clone is about its promoted instance, if it had one.
-            cluster.nodes.contains { runs(resource, on: $0.machine, inAnyRole: !wasPromoted) } != prediction[resource]
+            cluster.nodes.contains { $0.machine.hasStorage && runs(resource, on: $0.machine, inAnyRole: !wasPromoted) }
+                != prediction[resource]
         }
     }
 

@@ -68,7 +68,8 @@ extension SimulatedCluster {
             let outcome = finish(task, on: node, incarnation: incarnation, powerCycle: powerCycle, ending: ending)
             if isAwake(node) {
                 handleManagerEvent(node, incarnation, .agentReported(run, outcome))
-            } else {
+            } else if isAlive {
+                // A later daemon numbers its runs anew, and would take this result for one of its own.
                 scheduleForManager(node, .agentReported(run, outcome))
             }
         case .agentReported(let run, let outcome):
