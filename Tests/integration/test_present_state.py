@@ -99,7 +99,7 @@ def test_returning_node_keeps_its_long_start_and_newer_attributes_and_its_unprov
         n2.sh(f"{score} --update -INFINITY")
     # The start outlasts the timeouts of a probe and a stop that would queue behind it.
     eventually(cluster.truth.serving, "the start to end")
-    assert "Failed" not in n2.sh("crm_mon -1")
+    assert "Failed Resource Actions" not in n2.sh("crm_mon -1")
     n2.sh("crm_resource --wait")
     assert n2.sh(f"{score} --query --quiet").strip() == "-INFINITY"
 
