@@ -69,7 +69,7 @@ extension SimulatedCluster {
             if isAwake(node) {
                 handleManagerEvent(node, incarnation, .agentReported(run, outcome))
             } else if isAlive {
-                // A later daemon numbers its runs anew, and would take this result for one of its own.
+                // A later daemon numbers its runs from 1 again, and would take this result for one of its own.
                 scheduleForManager(node, .agentReported(run, outcome))
             }
         case .agentReported(let run, let outcome):
