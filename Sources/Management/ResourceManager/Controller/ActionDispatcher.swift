@@ -180,8 +180,9 @@ struct ActionDispatcher: Sendable {
             return reject(action, of: &run, because: "stonith-action has an unknown value", into: &effects)
         }
         // A second request could arrive just after the first has completed. For a cluster node, the fencer would then
-        // know that it is already down, but it would fence a remote node again.
-        if kind != .on, context.fencingTargets.contains(target), context.document.knowsRemoteNode(target) {
+        // know that it is already down, but it would fence a remote node again. An unfencing must not overtake the
+        // fencing, which would then cut the node off for good.
+        if context.fencingTargets.contains(target), kind == .on || context.document.knowsRemoteNode(target) {
             awaitsEndOfFencing = true
             return run.fail(action.id)
         }
