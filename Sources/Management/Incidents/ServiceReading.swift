@@ -31,7 +31,7 @@ package struct ServiceReading: Sendable, Equatable {
     package var isFenceDevice = false
     /// The state on each reachable node that has a result.
     package var states: [String: State] = [:]
-    /// A node on which it was last seen working, and which is out of reach but has not been fenced.
+    /// A node on which it was last seen working, and which has neither been fenced nor reported since it was lost.
     package var unfencedNode: String?
     /// Whether a recurring monitor has found it working on a reachable node.
     package var isMonitored = false

@@ -233,7 +233,7 @@ struct Outages: Sendable {
                     reading.demand = .unmanaged
                 }
                 // Fencing erases the history.
-                if mayWork, !isPresent, cluster.options.isFencingEnabled {
+                if mayWork, presence[node.name] != .current, cluster.options.isFencingEnabled {
                     reading.unfencedNode = min(node.name, reading.unfencedNode ?? node.name)
                 }
                 guard presence[node.name] == .current else { continue }

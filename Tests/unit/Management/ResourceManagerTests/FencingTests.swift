@@ -63,6 +63,29 @@ import XMLTree
         }
     }
 
+    /// Found by the simulator.
+    @Test func nodeThatRejoinsWhileItIsBeingCutOffIsUnfencedAfterwards() throws {
+        let cluster = TestCluster(2)
+        cluster.fencingCutsOff = true
+        for node in 1...2 { cluster.start(node) }
+        cluster.run(.milliseconds(100))
+        let provides =
+            "<meta_attributes id='fence-meta'><nvpair id='p' name='provides' value='unfencing'/></meta_attributes>"
+        try cluster.configure(
+            1, fenceDevice.dropLast("</primitive>".count) + provides + "</primitive>", in: .resources)
+        try cluster.addWeb(withFencing: true)
+        cluster.run(.seconds(2))
+        cluster.fenceBehavior = { _ in (0, .seconds(10)) }
+        cluster.crash(2)
+        cluster.run(.seconds(1))
+        let before = cluster.operations.count
+        cluster.start(2)
+        cluster.run(.seconds(5))
+        #expect(!cluster.operations[before...].contains { $0.hasSuffix("unfences n2") })
+        cluster.run(.seconds(15))
+        #expect(cluster.operations[before...].contains { $0.hasSuffix("unfences n2") })
+    }
+
     @Test func nodeLostDuringShutdownIsFenced() throws {
         let cluster = try fencedCluster(2)
         cluster.behavior = { _, _, operation in operation == "stop" ? (0, .seconds(5)) : nil }
