@@ -1,5 +1,6 @@
 internal import Agents
 internal import CIB
+internal import CIBReading
 internal import ClusterTypes
 internal import Scheduler
 internal import ToolReports
@@ -67,7 +68,10 @@ struct ObservedCIB {
         }
         if status.controller == nil || !status.summary.isQuorate { return "the cluster has no DC or no quorum" }
         if let busy = status.instances.first(where: { $0.pending != nil }) { return "\(busy.id) is busy" }
-        let probe = schedule(input).graph.actions.first { $0.operationKey.hasSuffix("_monitor_0") }
+        // A DC that runs 1.0.0 never verifies what a node has reported, and a newer one is busy until it has.
+        let probe = schedule(input).graph.actions.first {
+            $0.operationKey.hasSuffix("_monitor_0") && $0[UnverifiedHistory.probeAttribute] == nil
+        }
         return probe.map { "\($0.operationKey) has not run on \($0.node ?? "a node")" }
     }
 
