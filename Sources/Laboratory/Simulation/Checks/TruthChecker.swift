@@ -14,8 +14,8 @@ final class TruthChecker {
     private static let quietTime = Duration.seconds(7)
 
     private unowned let cluster: SimulatedCluster
-    /// The resources whose history the operator has cleared while they were deleted, which tells the cluster to leave
-    /// them running, or during an interrupted start, which tells it to believe a probe.
+    /// The resources whose history the operator has cleared while they were deleted. That tells the cluster to leave
+    /// them running.
     private var released: Set<String> = []
 
     init(_ cluster: SimulatedCluster) { self.cluster = cluster }
@@ -24,7 +24,6 @@ final class TruthChecker {
     func historyCleared(of resource: String?, in document: CIBDocument) {
         let names = resource.map { [$0] } ?? cluster.nodes.flatMap(\.machine.active)
         released.formUnion(names.filter { document.section(.resources)?.firstDescendant(id: $0) == nil })
-        released.formUnion(cluster.nodes.flatMap(\.machine.actions.abandoned).filter { $0 == resource ?? $0 })
     }
 
     /// Waits until the cluster is quiet, and then checks it. Returns `false` if it was not quiet within `limit`.

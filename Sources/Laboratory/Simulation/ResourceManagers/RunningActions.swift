@@ -32,9 +32,6 @@ struct RunningActions {
     /// The resources that are on their way up, but not yet visible.
     var pending: [String] { actions.filter(\.isDeferred).map(\.subject.resource) }
 
-    /// The resources that something still works on for a daemon that has ended.
-    var abandoned: [String] { actions.filter { $0.fate != nil }.map(\.subject.resource) }
-
     var isEmpty: Bool { actions.isEmpty }
 
     func concern(_ resource: String) -> Bool { actions.contains { $0.subject.resource == resource } }

@@ -38,8 +38,9 @@ extension SimulatedCluster {
             let parameter = invocation.stateParameter
             if activates { beginStart(action.resource, on: node) }
             if activates, !isDeferred { nodes[node].machine.activate(action.resource, with: parameter) }
-            let id = nodes[node].machine.actions.begin(
-                action, isDeferred: isDeferred, deadline: now + invocation.timeout)
+            // Without an operator, no action outlives its daemon.
+            let deadline = nodes[node].localTime(now) + (options.hasOperator ? invocation.timeout : .zero)
+            let id = nodes[node].machine.actions.begin(action, isDeferred: isDeferred, deadline: deadline)
             task = .operation(resource: action.resource, name: action.operation, parameter: parameter, action: id)
         }
         if duration > invocation.timeout {
