@@ -54,7 +54,7 @@ package struct OperationRequest: Sendable, Equatable {
         attributes.filter { !$0.name.hasPrefix("CRM_meta_") && $0.name != "OCF_CHECK_LEVEL" }
     }
 
-    var isProbe: Bool { operation == "monitor" && interval == .zero }
+    package var isProbe: Bool { operation == "monitor" && interval == .zero }
 
     /// For a probe that confirms `UnverifiedHistory`, the kind of resource; otherwise `nil`.
     var verifies: UnverifiedHistory.Subject? { self[UnverifiedHistory.probeAttribute].flatMap { .init(rawValue: $0) } }

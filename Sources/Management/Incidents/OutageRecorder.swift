@@ -22,6 +22,17 @@ package struct OutageRecorder: Sendable {
         package init(now: Double, wallTime: Double) { (self.now, self.wallTime) = (now, wallTime) }
     }
 
+    /// The grounds for saying that a service was down. A later case overrides an earlier one.
+    fileprivate enum Grounds: Comparable {
+        /// No node has reported it as working.
+        case notReported
+        /// It may have kept running on a node that was out of reach.
+        case outOfReach
+        /// It failed, was stopped or was fenced where it ran, or it had to be started. A failure that is reported later
+        /// proves nothing: it may be that of a probe, or of another instance.
+        case proved
+    }
+
     /// An outage that is not over.
     package struct Ongoing: Sendable {
         package fileprivate(set) var outage: Outage
@@ -35,10 +46,7 @@ package struct OutageRecorder: Sendable {
         /// The certainty in the last event, or `nil` before the first.
         fileprivate var published: Outage.Certainty?
         fileprivate var wasKnown = false
-        /// Whether a start, a failure or fencing has proved that the service did not simply keep running.
-        fileprivate var isProved = false
-        /// Whether it may have kept running on a node that was out of reach.
-        fileprivate var mayHaveContinued = false
+        fileprivate var grounds = Grounds.notReported
         /// Whether nodes have joined that may have run the service in the meantime.
         fileprivate var hasGap = false
 
@@ -142,9 +150,9 @@ package struct OutageRecorder: Sendable {
         let hasFailed = reading.states.values.contains(.failed)
         let isStarting = service.isStarting || !reading.needsPromotion && reading.states.values.contains(.starting)
         // What happens to other instances says nothing about one that is out of reach, or is being probed.
-        let isProved = (isStarting || hasFailed) && reading.unfencedNode == nil && unprobed.isEmpty
+        let isRecovering = (isStarting || hasFailed) && reading.unfencedNode == nil && unprobed.isEmpty
         let isOutOfSight = ongoing[id].map { !$0.isKnown } ?? [.unobserved, .unmanaged].contains(service.past)
-        let awaitsProbe = !isProved && (!unprobed.isEmpty || isOutOfSight && !reading.isProbedEverywhere)
+        let awaitsProbe = !isRecovering && (!unprobed.isEmpty || isOutOfSight && !reading.isProbedEverywhere)
         service.awaitsProbeSince = awaitsProbe && moment.isQuorate ? service.awaitsProbeSince ?? moment.now : nil
         var isKnown = moment.isQuorate
         if let since = service.awaitsProbeSince, !moment.isIdle || moment.now - since < Self.schedulingTime {
@@ -163,8 +171,8 @@ package struct OutageRecorder: Sendable {
             current.knownSince = isKnown ? moment.now : nil
         }
         current.wasKnown = current.wasKnown || isKnown
-        current.isProved = current.isProved || isProved
-        if reading.unfencedNode != nil || !moment.isComplete { current.mayHaveContinued = true }
+        if reading.unfencedNode != nil || !moment.isComplete { current.grounds = max(current.grounds, .outOfReach) }
+        if isRecovering, isStarting { current.grounds = .proved }
         let age = moment.now - current.start
         if !moment.isIdle { current.reactionDue = nil }
         let isAbandoned = moment.isIdle && moment.now >= current.reactionDue ?? moment.now
@@ -215,10 +223,10 @@ package struct OutageRecorder: Sendable {
         switch cause {
         case .nodeLost(let node):
             new.outage.reach(.noticed, after: moment.now - start)
-            (new.isProved, new.mayHaveContinued) = (fenced.contains(node), true)
-            if new.isProved { new.outage.reach(.fenced(node), after: moment.now - start) }
-        case .failed: (new.isProved, new.hasGap) = (true, service.isUnwatched)
-        case .stopped: new.isProved = true
+            new.grounds = fenced.contains(node) ? .proved : .outOfReach
+            if new.grounds == .proved { new.outage.reach(.fenced(node), after: moment.now - start) }
+        case .failed: (new.grounds, new.hasGap) = (.proved, service.isUnwatched)
+        case .stopped: new.grounds = .proved
         case .notStarted, .unmanaged, .unobserved: break
         }
         return new
@@ -226,11 +234,14 @@ package struct OutageRecorder: Sendable {
 
     private mutating func end(_ id: String, _ milestone: Outage.Milestone, at now: Double) -> OutageEvent? {
         guard var last = ongoing.removeValue(forKey: id), last.published != nil else { return nil }
-        // Without a join, nothing can have started the service unseen.
-        if !last.hasGap, case .runs = milestone, last.isProved { last.knownSince = last.knownSince ?? now }
+        if case .runs = milestone {
+            // A service that runs without having been started was only out of sight.
+            last.grounds = max(last.grounds, .outOfReach)
+            // Without a join, nothing can have started the service unseen.
+            if !last.hasGap, last.grounds == .proved { last.knownSince = last.knownSince ?? now }
+        }
         var outage = last.snapshot(at: now)
-        if !last.isProved, last.mayHaveContinued { outage.certainty = .unconfirmed }
-        if !last.isProved, case .runs = milestone { outage.certainty = .unconfirmed }
+        if last.grounds == .outOfReach { outage.certainty = .unconfirmed }
         outage.reach(milestone, after: now - last.start)
         outage.isOver = true
         return OutageEvent(.ended, outage)
@@ -253,7 +264,7 @@ package struct OutageRecorder: Sendable {
         fenced.insert(node)
         for (id, current) in ongoing where current.outage.cause == .nodeLost(node) {
             reach(.fenced(node), of: id, at: now)
-            ongoing[id]?.isProved = true
+            ongoing[id]?.grounds = .proved
         }
     }
 
@@ -283,7 +294,7 @@ package struct OutageRecorder: Sendable {
     /// Notes that the DC has requested the start or promotion that makes a service work.
     package mutating func activationBegan(of id: String) {
         if services[id]?.past != .running { services[id]?.isStarting = true }
-        ongoing[id]?.isProved = true
+        ongoing[id]?.grounds = .proved
     }
 
     /// Notes that the DC has requested a stop or a demotion.

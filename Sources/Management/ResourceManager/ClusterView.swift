@@ -1,3 +1,4 @@
+import Agents
 import CIB
 import CIBReading
 import ClusterTypes
@@ -66,6 +67,14 @@ struct ClusterView {
     /// Returns the `lrm_resource` elements of the resources that `shutdown-lock` has locked to a node.
     func lockedResources(of node: some NodeStateOwner) -> [XMLElement] {
         options.locksAtShutdown ? document.shutdownLockedResources(of: node) : []
+    }
+
+    /// Whether a resource of the history or the inventory is configured. A bundle's containers, addresses and
+    /// connections have no elements of their own, and are named after the bundle.
+    func isConfigured(resource id: String) -> Bool {
+        guard let resources = document.section(.resources) else { return false }
+        return resources.firstDescendant(id: baseName(id)) != nil
+            || resources.children("bundle").contains { id.hasPrefix("\($0.id ?? "")-") }
     }
 
     // MARK: - Node names

@@ -165,7 +165,7 @@ final class OutageChecker {
         guard waitForQuiet(.seconds(2)) else { return }
         checkThatNothingIsLeftOpen()
         guard let resource = cluster.resources.first,
-            let host = cluster.nodes.firstIndex(where: { $0.machine.runs(resource) && $0.machine.holds(resource) })
+            let host = cluster.nodes.firstIndex(where: { $0.machine.runs(resource) })
         else { return }
         let (counts, sent) = (cluster.nodes.indices.map { outages(on: $0).count }, messages.count)
         let start = cluster.now

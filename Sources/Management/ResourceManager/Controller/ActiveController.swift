@@ -185,9 +185,7 @@ struct ActiveController: Sendable {
     }
 
     private mutating func noteProbe(_ entry: InFlightActions.Entry) {
-        guard entry.request.operation == "monitor", !entry.recurs, entry.request["CRM_meta_promoted_max"] != nil else {
-            return
-        }
+        guard entry.request.isProbe, entry.request["CRM_meta_promoted_max"] != nil else { return }
         reasonForAnotherRun = "\(entry.resource) has been probed"
     }
 

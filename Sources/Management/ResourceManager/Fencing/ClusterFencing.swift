@@ -132,13 +132,7 @@ struct ClusterFencing: Sendable {
     /// Records a member's final `DepartureNotice`.
     mutating func departed(_ node: NodeID, _ notice: DepartureNotice, in cluster: ClusterView) {
         fencer.holdings.stopped(cluster.name(of: node), leftRunning: notice.leftRunning, unrecorded: notice.unrecorded)
-        recallDeletedResources(in: cluster)
-    }
-
-    private mutating func recallDeletedResources(in cluster: ClusterView) {
-        fencer.holdings.resourcesConfigured {
-            cluster.document.section(.resources)?.firstDescendant(id: baseName($0)) != nil
-        }
+        fencer.holdings.resourcesConfigured(cluster.isConfigured)
     }
 
     /// Takes over the notes of the daemons that have left resources running. Call it once the members have the same CIB.
@@ -154,7 +148,7 @@ struct ClusterFencing: Sendable {
     /// and those that left while a member ran release 1.0.0. Clients cannot write what it looks at.
     mutating func completeHoldings(in cluster: ClusterView) {
         fencer.holdings.forgetNodes { cluster.stateOwner(named: $0) != nil }
-        recallDeletedResources(in: cluster)
+        fencer.holdings.resourcesConfigured(cluster.isConfigured)
         for state in cluster.document.status.children where state.name == "node_state" && state["remote_node"] != "true"
         {
             guard let node = state.id.flatMap({ UInt32($0) }).map({ NodeID($0) }), !cluster.isMember(node),

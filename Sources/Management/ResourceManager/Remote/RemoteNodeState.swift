@@ -12,9 +12,6 @@ import XMLTree
 /// restarted, and when it is disconnected cleanly with no resources left. Each erasure raises the node's attribute
 /// generation, which also invalidates its private and dampened attributes (see `AttributeOwner`).
 struct RemoteNodeState {
-    /// The attribute with the ID of the member that connected last. Pacemaker does not have it.
-    private static let hostAttribute = HistoryClocks.hostAttribute
-
     private let node: NodeStateID
     private let cluster: ClusterView
 
@@ -24,7 +21,9 @@ struct RemoteNodeState {
     }
 
     /// Returns the member that has connected last, according to a `node_state`.
-    static func host(in state: XMLElement) -> NodeID? { state[hostAttribute].flatMap { UInt32($0) }.map { NodeID($0) } }
+    static func host(in state: XMLElement) -> NodeID? {
+        state[HistoryClocks.hostAttribute].flatMap { UInt32($0) }.map { NodeID($0) }
+    }
 
     /// Whether another member has connected last, and still runs the connection.
     var hasOtherHost: Bool {
@@ -36,7 +35,7 @@ struct RemoteNodeState {
     /// Records the node as newly connected, with the history from its inventory. Other resources will be probed there.
     func joined(hasRestarted: Bool, history: [XMLElement]) -> [CIBOperation] {
         var state = element(isConnected: true, isFenced: false, erases: hasRestarted, origin: "remote_node_up")
-        state[Self.hostAttribute] = cluster.settings.node.stateID
+        state[HistoryClocks.hostAttribute] = cluster.settings.node.stateID
         let history = NodeStates.replaceHistory(of: node, with: history, reserved: cluster.lockedResources(of: node))
         if hasRestarted { return [.replace(state, in: .section(.status), allowsCreation: true)] + history }
         // The attributes are not copied, because a change to them may be on its way.
@@ -51,14 +50,15 @@ struct RemoteNodeState {
     /// - Parameter generation: The attribute generation in this member's previous CIB.
     func connected(generation: UInt64?) -> [CIBOperation] {
         var state = element(isConnected: true, isFenced: false, erases: false, origin: "remote_node_up")
-        state[Self.hostAttribute] = cluster.settings.node.stateID
+        state[HistoryClocks.hostAttribute] = cluster.settings.node.stateID
         if let generation, generation > 0 { state.attributeGeneration = generation }
         return [.modify(state, in: .section(.status), allowsCreation: true)]
     }
 
     /// Records that the connection has migrated to this member.
     func takenOver() -> [CIBOperation] {
-        let state = XMLElement("node_state", ["id": node.stateID, Self.hostAttribute: cluster.settings.node.stateID])
+        let state = XMLElement(
+            "node_state", ["id": node.stateID, HistoryClocks.hostAttribute: cluster.settings.node.stateID])
         return [.modify(state, in: .section(.status))]
     }
 

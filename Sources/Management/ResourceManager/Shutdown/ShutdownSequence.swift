@@ -137,9 +137,7 @@ struct ShutdownSequence: Sendable {
     private static func whatIsLeft(_ facts: Facts, in cluster: ClusterView) -> (recorded: [String], forgotten: [String])
     {
         let recorded = cluster.document.nodeState(of: cluster.settings.node).map(resourcesThatMayBeActive) ?? []
-        let forgotten = Set(facts.resourcesThatMayRun).subtracting(recorded).filter {
-            cluster.document.section(.resources)?.firstDescendant(id: baseName($0)) != nil
-        }
+        let forgotten = Set(facts.resourcesThatMayRun).subtracting(recorded).filter(cluster.isConfigured)
         return (recorded, forgotten.sorted())
     }
 
