@@ -477,8 +477,8 @@ let package = Package(
                 tests(
                     "ClusterCommands",
                     [
-                        "Agents", "APIMessages", "Applications", "CIB", "ClusterClient", "ClusterConfiguration",
-                        "ClusterSession",
+                        "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "ClusterClient",
+                        "ClusterConfiguration", "ClusterSession",
                         "ClusterSetup", "ClusterShell", "ClusterStore", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Fencing", "Incidents", "JSONText", "NetworkAddresses",
                         "NetworkConditions", "PacemakerTools",
@@ -518,12 +518,12 @@ let package = Package(
                 library(
                     "WebConsole",
                     [
-                        "Accounts", "Agents", "APIMessages", "CIB", "CIBReading", "CLinux", "ClusterClient",
-                        "ClusterCommands",
+                        "Accounts", "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "CLinux",
+                        "ClusterClient", "ClusterCommands",
                         "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
                         "ConfigurationLanguage", "Explanation", "Incidents", "JSONText", "LocalIPC", "NetworkAddresses",
-                        "NetworkConditions", "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules", "Scheduler",
-                        "SystemAccess",
+                        "NetworkConditions", "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules",
+                        "PostgreSQLSetup", "Scheduler", "SystemAccess",
                         "TLSSessions", "ToolReports", "WebServer",
                         "XMLTree",
                     ]),

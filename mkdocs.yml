@@ -49,12 +49,14 @@ nav:
           - Your own application: how-to/applications.md
           - Resources and constraints: how-to/resources.md
           - PostgreSQL: how-to/postgresql.md
+          - Your application on DRBD: how-to/drbd-application.md
           - DRBD and NFS: how-to/drbd-nfs.md
           - GFS2: how-to/gfs2.md
           - Locks for cron jobs: how-to/cron-locks.md
           - Remote nodes and bundles: how-to/remote-nodes.md
       - The cluster:
           - how-to/cluster-lifecycle.md
+          - Remove Lockstep: how-to/uninstall.md
           - how-to/joining.md
           - Using pcs: how-to/pcs.md
           - Using Ansible: how-to/ansible.md

@@ -112,8 +112,8 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
     n1.sh("mv /run/myapp.py /usr/local/bin")
 
     pair.network.set_cable("n2", False, CLIENTS)
-    # The address follows only when the start has finished, which includes the first health check.
     eventually(lambda: pair.locations("myapp") == pair.locations("myapp-vip") == ["n1"], "the application to leave the dead link")
+    n1.sh("crm_resource --wait")
     assert "eth1 on n2 has no carrier" in words(n1, "crm status") and n1.status().find("failures/failure") is None
     pair.network.set_cable("n2", True, CLIENTS)
     eventually(lambda: "no carrier" not in words(n1, "crm status"), "the link to count again")
@@ -123,7 +123,7 @@ def test_unit_is_adopted_recovered_and_handed_back(pair):
     eventually(lambda: "cannot open the ledger" in words(n2, "crm status"), "the status to show the last lines")
     assert "cannot open the ledger" in words(n2, "crm resource log myapp")
 
-    n1.sh("crm unprotect myapp")
+    n1.sh("crm_resource --wait; crm unprotect myapp; crm_resource --wait")
     assert n1.sh("crm configure show") == configuration and pair.fenced() == []
     assert (n1.is_active("myapp"), n2.is_active("myapp"), n2.sh("systemctl is-enabled myapp")) == (False, True, "enabled\n")
 
@@ -242,6 +242,8 @@ def test_containers_are_adopted_created_and_recovered(pair):
     n2.sh(IMPORT_IMAGE)
     assert "n1: the image localhost/wiki" in words(n2, protect_image, status=1)
     n1.sh(IMPORT_IMAGE)
+    assert "-v wiki-pages:/pages" in words(n1, "crm protect --image localhost/wiki --run-options '-v /pages' --data disposable", status=1)
+    assert "the volume pages" in words(n1, "crm protect --image localhost/wiki --run-options '-v pages:/pages'", status=107)
 
     def process(host, name):
         return host.run("podman", "inspect", "--format={{.State.Pid}}", name).stdout.strip()

@@ -8,6 +8,7 @@ from harness import guides
 from harness.lab import SERVICE_ADDRESS, eventually
 from harness.postgresql import DEBIAN_PROGRAMS, VERSION
 from harness.sandbox import inside_network
+from test_protect import active_on, add_service
 
 GUIDE = "docs/how-to/postgresql.md"
 DATA, CONFIGURATION, UNIT = f"/var/lib/postgresql/{VERSION}/main", f"/etc/postgresql/{VERSION}/main", f"postgresql@{VERSION}-main"
@@ -83,6 +84,35 @@ def test_existing_database_is_protected_restored_and_handed_back(lab):
     assert first.is_active(UNIT)
     assert sql(first, "create table alone (); select count(*) from pg_replication_slots") == "0"
     assert "db" not in first.sh("crm configure show").split()
+
+
+def test_application_follows_the_primary_and_both_outlast_the_cluster(lab):
+    first, second = lab.hosts
+    follow(lab, "Setting it up")
+    add_service(lab, "myapp", "ExecStartPre=/bin/test ! -e /run/broken")
+    first.sh("crm protect myapp --needs db --address 10.77.1.60; crm --force postgresql switchover; crm_resource --wait")
+    assert active_on(lab, "myapp") == ["n2"]
+    wait_until_replicating(lab)
+
+    # The application could run on n1, but the database must not move for it.
+    started = sql(second, "select pg_postmaster_start_time()")
+    second.sh("touch /run/broken; ! crm resource restart myapp; crm_resource --wait")
+    assert active_on(lab, "myapp") == [] and sql(second, "select pg_postmaster_start_time(), pg_is_in_recovery()") == f"{started}|f"
+    second.sh("rm /run/broken; crm --wait resource cleanup myapp")
+
+    # These hosts have no package to purge; packages.sh does that.
+    for names, command in guides.commands("docs/how-to/uninstall.md"):
+        for name in names * (not command.startswith("apt ")):
+            lab.hosts[name == "beta"].sh(command)
+    assert active_on(lab, "myapp", UNIT) == ["n2", "n2"] and not lab.fenced()
+    for host in lab.hosts:
+        host.reset()
+        host.wait_for_boot()
+    assert active_on(lab, "myapp") == ["n2"]
+    # The hosts lack the generator that reads this file at boot.
+    assert [host.sh(f"grep '^[a-z]' {CONFIGURATION}/start.conf").strip() for host in lab.hosts] == ["manual", "auto"]
+    second.sh(f"systemctl start {UNIT}")
+    eventually(lambda: client(lab, "insert into rows select * from rows returning 1", "10.77.1.2") == "1", "a write")
 
 
 def test_paf_still_switches_over_and_its_standby_is_kept(lab):

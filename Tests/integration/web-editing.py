@@ -181,19 +181,34 @@ def protect_command():
     page.shows("#toast", "serve is protected", "10.97.0.60")
     assert subprocess.check_output(["curl", "-s", "--noproxy", "*", "http://10.97.0.60:8080/index.html"]) == b"the shop\n"
 
+    page.shows("#applications", "serve", "running", "10.97.0.60", "healthy", "ready")
+    page.press("^Edit$", "#applications")
+    page.enter("data", "disposable")
+    page.enter("check", "http://localhost:8080/", Keys.ENTER)
+    page.shows("#preview", "Update serve without restarting it", "data-policy=disposable", "health-check=")
+    confirm()
+    page.shows("#applications", "without its data")
+    page.check_layout("applications")
+
     open(f"{site}/broken", "w").close()
     page.press("^serve$", "main")
     page.press("^Restart g-serve", "#choices")
     page.press("^Restart g-serve", "#preview")
     page.shows("#preview .problem", "serve was not started")
     page.type(Keys.ESCAPE)
-    page.shows("#down", "serve", "down", "the licence has expired")
+    page.press("serve is down", "#down")
+    page.shows("#down", "the licence has expired")
     page.check_layout("last-lines")
     page.press("^Open serve$", "#down")
     page.shows("#dialog .problem", "the licence has expired")
     page.picture("failed-resource")
     page.press("Show log", "#choices")
     page.shows("#dialog pre", "serve: the licence has expired")
+    page.type(Keys.ESCAPE)
+    page.press("^Unprotect$", "#applications")
+    page.shows("#preview", "Stop serve-vip and serve", "- group g-serve")
+    confirm()
+    page.shows("#applications", "No application")
 
 
 with Browser(*sys.argv[1:3]) as page:

@@ -62,6 +62,7 @@ def check_outage():
     assert not page.text("#down")
     crm("resource", "param", "mail", "set", "state", "/missing/state")
     page.shows("#down", "mail is down", "start failed on n")
+    page.press("mail is down", "#down")
     page.shows("#health", "service down")
     assert "mail: start failed" not in page.text("#verdict")
     page.shows("#past", "mail is down")

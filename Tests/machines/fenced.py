@@ -1,10 +1,12 @@
 """The scenarios whose nodes are fenced through their BMCs. They go through the same faults, each with its own service."""
 import contextlib
+import threading
 import time
+import uuid
 
 from checks import expect, note, wait_for
 from harness import guides
-from observers import Writer, web_server_answers
+from observers import Writer, request, web_server_answers
 
 
 class FencedScenario:
@@ -112,6 +114,13 @@ class StorageScenario(FencedScenario):
         note(f"  {machine.name} has all {len(self.acknowledged)} acknowledged writes")
 
 
+def wait_for_drbd(pair):
+    def is_redundant():
+        state = pair.alpha.run("cat /proc/drbd; cibadmin --query --scope constraints")
+        return "UpToDate/UpToDate" in state and "drbd-fence-by-handler" not in state
+    wait_for("DRBD to be in sync", is_redundant, interval=3)
+
+
 class DRBDWithNFS(StorageScenario):
     """Gamma writes through NFS. Its open file must survive every fault."""
 
@@ -122,21 +131,57 @@ class DRBDWithNFS(StorageScenario):
 
     @contextlib.contextmanager
     def workload(self):
-        wait_for("DRBD to be in sync", self._is_redundant, interval=3)
+        wait_for_drbd(self.pair)
         writer = self.writers["gamma"] = Writer(self.pair.gamma, "/mnt/records", self.acknowledged)
         yield
         writer.wait_for_progress()
         writer.stop()
         # The client would answer from its cache.
         self.expect_all_records(self.pair.active(), "/srv/nfs/data/records")
-        wait_for("DRBD to be in sync", self._is_redundant, interval=3)
+        wait_for_drbd(self.pair)
 
     def wait_for_service(self, survivor):
         self.writers["gamma"].wait_for_progress()
 
-    def _is_redundant(self):
-        state = self.pair.alpha.run("cat /proc/drbd; cibadmin --query --scope constraints")
-        return "UpToDate/UpToDate" in state and "drbd-fence-by-handler" not in state
+
+class DRBDWithApplication(FencedScenario):
+    """The host stores notes in an SQLite application that `crm protect --needs` has put on DRBD."""
+    steps = ["power-loss", "reboot", "power-loss-of-both"]
+    unit = ("[Service]\nStateDirectory=myapp\nWorkingDirectory=/var/lib/myapp\nExecStart=/usr/bin/python3 /root/notes.py 80\n"
+            "[Install]\nWantedBy=multi-user.target")
+
+    def set_up(self):
+        self.pair.follow(guides.commands("README.md", "Quick start")[:-1])
+        for node in self.pair.nodes:
+            node.run(f"echo '{self.unit}' >/etc/systemd/system/myapp.service")
+        self.pair.alpha.run("systemctl enable --now myapp")
+        wait_for("the first note", lambda: request("/first", "PUT", "10.0.0.1") is not None)
+        self.acknowledged = {"first"}
+        self.pair.follow(guides.commands("docs/how-to/drbd-application.md"))
+        self.pair.wait_until_healthy()
+
+    @contextlib.contextmanager
+    def workload(self):
+        def write():
+            while not is_over.wait(0.1):
+                if request(f"/{(text := uuid.uuid4().hex)}", "PUT") is not None:
+                    self.acknowledged.add(text)
+
+        wait_for_drbd(self.pair)
+        is_over, writer = threading.Event(), threading.Thread(target=write, daemon=True)
+        writer.start()
+        self.wait_for_service(None)
+        yield
+        self.wait_for_service(None)
+        is_over.set()
+        writer.join()
+        lost = self.acknowledged - set(self.pair.active().run("curl -sf localhost").split())
+        expect(not lost, f"{len(lost)} acknowledged notes are missing")
+        note(f"  {self.pair.active().name} has all {len(self.acknowledged)} acknowledged notes")
+
+    def wait_for_service(self, survivor):
+        goal = len(self.acknowledged) + 20
+        wait_for("notes to be stored", lambda: len(self.acknowledged) >= goal)
 
 
 class GFS2(StorageScenario):

@@ -12,8 +12,14 @@ from machine import MANAGEMENT
 SERVICE_ADDRESS = "10.0.0.10"
 
 
+def request(path="/", method="GET", host=SERVICE_ADDRESS):
+    """Returns the body of a successful HTTP response, or None."""
+    result = subprocess.run(["curl", "-sf", "-m", "3", "--noproxy", "*", "-X", method, host + path], capture_output=True, text=True)
+    return None if result.returncode else result.stdout
+
+
 def web_server_answers():
-    return b"Apache" in subprocess.run(["curl", "-sf", "-m", "3", "--noproxy", "*", SERVICE_ADDRESS], capture_output=True).stdout
+    return "Apache" in (request() or "")
 
 
 class AddressObserver:

@@ -152,6 +152,8 @@ fi
 if %is_running; then
     echo "lockstepd is running on this node. Before removing the package, stop it so that its resources move to other nodes:" >&2
     echo "  systemctl disable --now lockstepd" >&2
+    echo "If you are removing the whole cluster, first hand each application and database back with 'crm unprotect'," >&2
+    echo "or nothing will start them. See the guide 'Remove Lockstep' (docs/how-to/uninstall.md)." >&2
     exit 1
 fi
 systemctl --quiet disable --now lockstepd.service lockstep-web.service 2>/dev/null || :

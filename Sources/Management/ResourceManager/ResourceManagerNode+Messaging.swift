@@ -109,6 +109,7 @@ extension ResourceManagerNode {
             membership.endStartWait()
             membership.joining.controllerIsActive(in: cluster)
             alerts.outages.controllerAnnounced(announcement.activity, in: cluster)
+            if announcement.activity == .idle { change(alerts.outages.lastRanCorrections(in: cluster)) }
             configuration.clearStartState()
             reportIfInvited()
             perform(operations.links.updateAttributes(in: cluster))

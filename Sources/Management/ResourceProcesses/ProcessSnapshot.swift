@@ -11,7 +11,7 @@ package struct ProcessSnapshot: Sendable {
         package fileprivate(set) var instance: String?
         /// The systemd service or scope that manages the process, unless that is the cluster or a PAM session. Agents
         /// enter the latter through `su`.
-        fileprivate(set) var otherUnit: String?
+        package fileprivate(set) var otherUnit: String?
         /// Whether the process is in a PAM session of a system user.
         fileprivate(set) var isInSystemSession = false
     }
@@ -22,7 +22,7 @@ package struct ProcessSnapshot: Sendable {
     private static let firstRegularUser: UInt32 = 1000
 
     /// The time since boot, including suspend, in clock ticks.
-    static var currentTime: UInt64 {
+    package static var currentTime: UInt64 {
         var uptime = timespec()
         clock_gettime(CLOCK_BOOTTIME, &uptime)
         return UInt64((Duration.seconds(uptime.tv_sec) + .nanoseconds(uptime.tv_nsec)) / tick)

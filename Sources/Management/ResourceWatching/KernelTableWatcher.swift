@@ -40,12 +40,9 @@ enum KernelTable {
                 states[entry.address, default: ""] += "\(entry.link) \(states[entry.link] ?? "") "
             }
         case .mounts:
-            for line in ((try? File.readText(Self.mountInfo)) ?? "").split(separator: "\n") {
-                let fields = line.split(separator: " ")
-                guard fields.count > 9, let last = fields.last else { continue }
-                let state = "\(fields[0]) \(fields[5].prefix(2)) \(last.prefix(2)) "  // The ID, and "ro" or "rw" twice.
-                for name in [fields[4], fields[fields.count - 2]] where name.hasPrefix("/") {
-                    states[Self.unescaped(name), default: ""] += state
+            for mount in Mount.all() {
+                for name in [mount.directory, mount.source] where name.hasPrefix("/") {
+                    states[name, default: ""] += "\(mount.id) \(mount.isReadOnly ? "ro" : "rw") "
                 }
             }
         }
@@ -54,21 +51,10 @@ enum KernelTable {
 
     /// Opens a descriptor that signals changes of the table.
     fileprivate func openNotifier() throws(SystemCallFailure) -> (descriptor: Int32, readiness: Readiness) {
-        let descriptor = self == .network ? lockstep_open_network_events() : open(Self.mountInfo, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw .latest(self == .network ? "netlink socket" : "open \(Self.mountInfo)") }
+        let descriptor = self == .network ? lockstep_open_network_events() : open(Mount.table, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { throw .latest(self == .network ? "netlink socket" : "open \(Mount.table)") }
         // The mount table is always readable, and signals a change as an error condition.
         return (descriptor, self == .network ? .readable : .hangup)
-    }
-
-    private static let mountInfo = "/proc/self/mountinfo"
-
-    /// Decodes the octal escapes, such as `\040` for a space, in a path from the mount table.
-    private static func unescaped(_ field: Substring) -> String {
-        let parts = field.split(separator: "\\", omittingEmptySubsequences: false)
-        return parts.dropFirst().reduce(String(parts[0])) { text, part in
-            text
-                + (UInt8(part.prefix(3), radix: 8).map { String(UnicodeScalar($0)) + part.dropFirst(3) } ?? "\\" + part)
-        }
     }
 }
 

@@ -50,10 +50,38 @@ package struct FileDifference: Equatable {
     }
 }
 
-/// Returns the status warnings about dead links, nodes that are not ready, files that differ, leftover processes
-/// and ignored health checks.
+/// Names the places of some data, as in "/srv/a and the volume b".
+package func dataSummary(_ places: [String]) -> String {
+    let places = places.uniqued
+    return list(places.count > 5 ? places.prefix(4) + ["\(places.count - 4) more places"] : places, last: "and")
+}
+
+/// Returns a warning for each reason for which `crm protect` would not accept an application as it is now.
+package func applicationRisks(_ activity: NodeStatus, programName: String) -> [String] {
+    let data = activity.findings(.localData)
+    var lines = data.map(\.subject).uniqued.map { id in
+        let own = data.filter { $0.subject == id }
+        return
+            "\(id) keeps data on \(list(own.map(\.node).uniqued, last: "and")) that it would not have on another node: "
+            + "\(dataSummary(own.map(\.detail))). To decide what happens to it, run: \(programName) protect \(id)"
+    }
+    lines += activity.findings(.requiresResource).map { _, id, other in
+        "The unit of \(id) depends on that of \(other), but the cluster may put them on different nodes. To keep them "
+            + "together, run: \(programName) protect \(id)"
+    }
+    let obstacles = activity.findings(.obstacle)
+    lines += obstacles.map { _, id, problem in
+        let nodes = obstacles.filter { $0.subject == id && $0.detail == problem }.map(\.node).uniqued
+        return
+            "\(id) no longer passes the checks of \"\(programName) protect \(id)\" on \(list(nodes, last: "and")): \(problem)"
+    }
+    return lines.uniqued
+}
+
+/// Returns the status warnings about applications at risk, dead links, nodes that are not ready, files that differ,
+/// leftover processes and ignored health checks.
 package func applicationWarnings(_ activity: NodeStatus, programName: String) -> [String] {
-    var lines: [String] = []
+    var lines = Array(applicationRisks(activity, programName: programName).prefix(5))
     for (node, link, resources) in grouped(activity.findings(.linkDown)) {
         let named = resources.count > 3 ? resources.prefix(2) + ["\(resources.count - 2) more addresses"] : resources
         lines.append(

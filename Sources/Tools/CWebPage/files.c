@@ -15,6 +15,9 @@ static const struct {
     {"api.js", (const unsigned char[]){
 #embed "../WebServer/Page/api.js" suffix(, 0)
     }},
+    {"applications.js", (const unsigned char[]){
+#embed "../WebServer/Page/applications.js" suffix(, 0)
+    }},
     {"cluster.js", (const unsigned char[]){
 #embed "../WebServer/Page/cluster.js" suffix(, 0)
     }},

@@ -223,6 +223,7 @@ extension Session {
             return try waitIfAsked()
         }
         if checks { try check(draft) }
+        try checkChangedAddresses(draft)
         try reportImpact(draft, consequences)
         invalidateCachedCIB()
         try changeWithRollback(plan.operations, expecting: plan.needsSameVersion ? draft.base.version : nil)

@@ -2,11 +2,11 @@ internal import APIMessages
 internal import Applications
 internal import CIB
 internal import CIBReading
-internal import ClusterCommands
+package import ClusterCommands
 internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
-package import CommandLineSupport
+internal import CommandLineSupport
 internal import ConfigurationLanguage
 internal import JSONText
 internal import PostgreSQLAgent
@@ -17,7 +17,7 @@ internal import ToolReports
 internal import XMLTree
 
 /// Puts this node's database, or a new one, under the cluster's control, and replicates it to the other nodes.
-package struct DatabaseSetup {
+package struct DatabaseSetup: SetupProcedure {
     private let request: DatabaseRequest
     private let session: Session
     private let source: String
@@ -26,6 +26,7 @@ package struct DatabaseSetup {
     private let own: DatabaseSurvey
     private let others: [(node: String, survey: DatabaseSurvey)]
     private let statements: [ConfigurationStatement]
+    private let draft: ConfigurationDraft
     private var nodeCount: String { String(others.count + 1) }
 
     /// Checks the cluster and all nodes, without changing anything.
@@ -58,6 +59,7 @@ package struct DatabaseSetup {
         } catch {
             throw CommandFailure(error.code, error.message, advice: error.advice ?? "Nothing was changed.")
         }
+        self.draft = draft
         let problems = try addressProblems(activity.members) + (staleness(draft.configuration).map { [$0] } ?? problems)
         guard problems.isEmpty else {
             throw CommandFailure(.failure, problems.joined(separator: "\n"), advice: "Nothing was changed.")
@@ -88,22 +90,12 @@ package struct DatabaseSetup {
     }
 
     private func addressProblems(_ nodes: [String]) throws -> [String] {
-        let addresses = statements.map(\.element).filter { $0["type"] == "VirtualIP" }
-        let task = NodeTask(.inspect, input: XMLElement("resources", children: addresses).compact())
-        let findings = try nodes.flatMap { node in
-            (NodeFinding.list(parsing: try session.connection().ask(node, task)) ?? []).map {
-                (node: node, finding: $0)
-            }
+        let addresses = statements.map(\.element).filter { $0["type"] == "VirtualIP" }.compactMap(\.id)
+        let inspection = try NodeInspection(of: addresses, in: draft, on: nodes, session)
+        return addresses.flatMap { id in
+            inspection.conflict(overAddressOf: id, adopts: session.options.forces).map { [$0] }
+                ?? inspection.obstacles(toAddress: id)
         }
-        return findings.compactMap { node, finding in
-            let isOurs = findings.contains { $0.finding.kind == .running && $0.finding.subject == finding.subject }
-            switch finding.kind {
-            case .notReady, .obstacle: return "\(node): \(finding.detail)"
-            case .addressAnswers where !isOurs:
-                return "another host is using the address of \(finding.subject). Choose a free one"
-            default: return nil
-            }
-        }.uniqued
     }
 
     /// Returns a problem if an earlier setup has recorded that this node lacks commits which another still has.
@@ -155,7 +147,7 @@ package struct DatabaseSetup {
 
     // MARK: - The plan
 
-    package func showPlan() throws(CommandFailure) {
+    package func plan() -> SetupPlan {
         let (directory, name) = (settings.dataDirectory, "PostgreSQL \(own.release)")
         var steps = [
             own.system == nil
@@ -186,17 +178,17 @@ package struct DatabaseSetup {
             steps.append("Copy the data to \(node).")
         }
         steps.append("Keep systemd from starting the database at boot.")
-        try showSetupPlan(checked: [source] + others.map(\.node), steps, statements, session)
         for warning in own.warnings { session.console.warning(warning) }
         if settings.policy.mode == .asynchronous {
             session.console.warning("in asynchronous mode, a failover can lose acknowledged commits")
         }
+        return SetupPlan(checked: [source] + others.map(\.node), steps: steps, draft: draft)
     }
 
     // MARK: - Carrying it out
 
-    package func run() throws {
-        try showPlan()
+    package func run() throws -> String {
+        try plan().show(on: session.console)
         let stopsServers = own.needsRestart || others.contains { $0.survey.isRunning }
         guard session.options.forces || session.console.isTerminal || !stopsServers else {
             throw CommandFailure(
@@ -214,7 +206,7 @@ package struct DatabaseSetup {
         try session.connection().perform(
             .setSecret(resource: request.primitive, parameter: "password", value: password))
         try addResources()
-        try report(try DatabaseWatch(request.id, session).awaitReplication(includingCopies: request.waitsForCopies))
+        return report(try DatabaseWatch(request.id, session).awaitReplication(includingCopies: request.waitsForCopies))
     }
 
     /// The primary is stopped last, and no lost terminal may come between that and its start by the cluster.
@@ -268,12 +260,14 @@ package struct DatabaseSetup {
             .timeout, "PostgreSQL has not stopped on \(node)", advice: "When it has, repeat the command.")
     }
 
-    private func report(_ database: DatabaseOverview) throws {
+    private func report(_ database: DatabaseOverview) -> String {
         let console = session.console
-        console.printLines(
-            "\(request.id) is protected. Its primary is \(database.primary?.name ?? source), at \(request.address).")
+        let result =
+            "\(request.id) is protected. Its primary is \(database.primary?.name ?? source), at \(request.address)."
+        console.printLines(result)
         for line in database.lines { console.printLines("  " + line, hanging: 4) }
         console.printLines("To see its state at any time, run: \(session.programName) postgresql status")
+        return result
     }
 }
 

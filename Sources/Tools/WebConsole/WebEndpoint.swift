@@ -25,7 +25,7 @@ enum WebEndpoint: String {
     case configuration
     /// The templates and the installed agents.
     case catalog
-    case form, history, fencing, network
+    case applications, form, history, fencing, network
     /// The preview of a change, and its execution.
     case plan, `do`
 
@@ -65,6 +65,11 @@ enum WebEndpoint: String {
                 "may_edit": .bool(writable.inPart.contains(id)), "may_delete": .bool(writable.whole.contains(id)),
             ])
         case .configuration: return try Self.configuration(session.currentDraft(), cluster)
+        case .applications:
+            let connection = try session.connection()
+            return .object([
+                "rows": try ApplicationRows(document: connection.document(), activity: connection.activity()).json
+            ])
         case .catalog:
             try cluster.require(.write)
             return .object([
@@ -76,7 +81,7 @@ enum WebEndpoint: String {
         case .plan where request["application"] != nil: return try ProtectForm(request, cluster).preview(request)
         case .do where request["application"] != nil:
             let result = try ProtectForm(request, cluster).apply(request, output)
-            return .object(["remarks": .strings(output.remarks), "result": result.map(JSON.string)])
+            return .object(["remarks": .strings(output.remarks), "result": .string(result)])
         case .form:
             try cluster.require(.write)
             return try RequestedForm(request, session).json

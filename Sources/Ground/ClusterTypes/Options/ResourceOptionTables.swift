@@ -61,6 +61,12 @@ extension OptionTable {
             "required-files", .text,
             for: "Files and directories, separated by spaces, that should be the same on all nodes"),
         .init(
+            "data-policy", .choice(["none", "shared", "disposable", "local"]),
+            for: "What crm protect was told about an application's data. With any value, it prefers its last node"),
+        .init(
+            "data-paths", .text,
+            for: "Files and directories, separated by spaces, with data of an application that crm protect cannot find"),
+        .init(
             "readiness-check", .flag,
             for: "Whether nodes check that they could start the resource; true also runs validate-all of unknown agents"
         ),

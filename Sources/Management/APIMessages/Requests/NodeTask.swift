@@ -18,12 +18,13 @@ package struct NodeTask: Sendable, Equatable {
         package static let lastLines = Kind(rawValue: "last-lines")
         /// Prints a JSON array of `NodeFinding`s about the configured resources.
         package static let readiness = Kind(rawValue: "readiness")
-        /// Examines the primitives in the input, which are not configured yet.
+        /// Examines the primitives that the arguments name, as the `configuration` element in the input proposes them.
         package static let inspect = Kind(rawValue: "inspect")
         /// Prints the image of the podman container that the argument names.
         package static let containerImage = Kind(rawValue: "container-image")
         /// Changes whether systemd starts a unit. The arguments are `disable`, `disable-now` or `enable-now`, and the
-        /// unit. It prints something if the unit was enabled.
+        /// unit. It prints something if the unit was enabled. `start` only starts it, and `dependents` prints the active
+        /// services that would stop with it.
         package static let unit = Kind(rawValue: "unit")
         /// Delivers the message in the input, which is a `NoticeRecipient.delivery`.
         package static let notify = Kind(rawValue: "notify")

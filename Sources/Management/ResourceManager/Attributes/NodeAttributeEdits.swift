@@ -112,6 +112,17 @@ struct NodeAttributeEdits {
             in: .section(.nodes), allowsCreation: true)
     }
 
+    /// Sets a permanent attribute that the daemon keeps for itself, or deletes it if `value` is `nil`.
+    func ownRecord(_ name: String, _ value: String?, of node: NamedNode) -> CIBOperation {
+        guard value == nil, attributeSet(of: node.id.description)?.children.count == 1 else {
+            let change = NodeAttributeChange(node: node.name, name: name, value: value, lifetime: .forever)
+            return permanent(change, id: node.id.description)
+        }
+        // An empty set would show in `crm configure show`. The path leaves the set alone if it has gained an attribute.
+        let set = "/cib/configuration/nodes/node[@id='\(node.id)']/instance_attributes"
+        return .deleteMatching(xpath: "\(set)[count(*)=1][nvpair/@name='\(name)']")
+    }
+
     private func attributeSet(of id: String) -> XMLElement? {
         document.section(.nodes)?.children.first { $0.id == id }?.child("instance_attributes")
     }

@@ -16,6 +16,7 @@ struct ServiceCatalog: Sendable {
         var needsPromotion = false
         var isFenceDevice = false
         var isConnection = false
+        var isApplication = false
         /// The operations with `on-fail=ignore`.
         var ignoredOperations: Set<String> = []
         /// Its own ID and those of its group and clone.
@@ -24,6 +25,8 @@ struct ServiceCatalog: Sendable {
 
     private(set) var services: [String: Service] = [:]
     private(set) var connectionCount = 0
+    /// The services that have a `DataPolicy`, and run on one node.
+    private(set) var applications: Set<String> = []
     /// Whether a setting can change without a change of the configuration, by a rule or a ticket.
     private(set) var isVolatile = false
     private var owners: [String: String] = [:]
@@ -50,7 +53,7 @@ struct ServiceCatalog: Sendable {
         let isStopped = TextValue.isTrue(reader.option("stop-all-resources"))
         let isInMaintenance = TextValue.isTrue(reader.option("maintenance-mode"))
         let previous = services
-        (services, owners, connectionCount) = ([:], [:], 0)
+        (services, owners, connectionCount, applications) = ([:], [:], 0, [])
         isVolatile = haveRules || !tickets.isEmpty || configuration.child("crm_config")?.hasRules == true
         for entry in cache.values {
             isVolatile = isVolatile || entry.hasRules
@@ -61,6 +64,7 @@ struct ServiceCatalog: Sendable {
                 services[service.id] = service
                 for name in service.historyNames { owners[name] = service.id }
                 if service.isConnection, service.demand != .disabled { connectionCount += 1 }
+                if service.isApplication { applications.insert(service.id) }
             }
         }
         return services.filter { previous[$0] != $1 }.map(\.key) + previous.keys.filter { services[$0] == nil }
@@ -112,6 +116,7 @@ struct ServiceCatalog: Sendable {
         }
         service.isFenceDevice = element["class"] == "stonith"
         service.isConnection = element["provider"] == "pacemaker" && element["type"] == "remote"
+        service.isApplication = primitive.meta[DataPolicy.attribute] != nil && !primitive.isCloned
         service.lineage = [primitive.id] + primitive.ancestors.compactMap(\.id)
         let operations = element.children("operations").flatMap(\.children)
         for operation in operations {

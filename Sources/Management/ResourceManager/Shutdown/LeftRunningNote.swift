@@ -1,4 +1,3 @@
-internal import APIMessages
 import CIB
 import ClusterTypes
 import XMLTree
@@ -36,20 +35,10 @@ struct LeftRunningNote: Equatable {
 
     func operation(for node: NamedNode, in document: CIBDocument) -> CIBOperation {
         let value = (resources + ["run=\(incarnation)", "ring=\(ring)"]).joined(separator: " ")
-        return Self.operation(value, node, document)
+        return NodeAttributeEdits(document: document).ownRecord(Self.attribute, value, of: node)
     }
 
     static func removal(for node: NamedNode, in document: CIBDocument) -> CIBOperation {
-        // An empty set would show in `crm configure show`. The path leaves the set alone if it has gained an attribute.
-        guard document.nodeEntry(of: node.id)?.child("instance_attributes")?.children.count == 1 else {
-            return operation(nil, node, document)
-        }
-        let set = "/cib/configuration/nodes/node[@id='\(node.id)']/instance_attributes"
-        return .deleteMatching(xpath: "\(set)[count(*)=1][nvpair/@name='\(attribute)']")
-    }
-
-    private static func operation(_ value: String?, _ node: NamedNode, _ document: CIBDocument) -> CIBOperation {
-        let change = NodeAttributeChange(node: node.name, name: attribute, value: value, lifetime: .forever)
-        return NodeAttributeEdits(document: document).permanent(change, id: node.id.description)
+        NodeAttributeEdits(document: document).ownRecord(attribute, nil, of: node)
     }
 }

@@ -25,7 +25,9 @@ extension ConstraintReader {
         }
         for node in state.nodeOrder {
             let hasFailCounts = state.nodes[node].failures.hasCounts
+            let lastRan = Set(LastRan.applications(in: state.nodes[node].attributes[LastRan.attribute]))
             for resource in placement.topLevel {
+                if !lastRan.isEmpty { preferLastNode(resource, node, of: lastRan) }
                 if hasFailCounts { applyFailureThreshold(resource, node) }
                 applyExclusiveDiscovery(resource, node)
             }
@@ -49,6 +51,16 @@ extension ConstraintReader {
         let node = resource.activeNodes[0]
         if !state.options.isSymmetric, !placement[index, node].isCandidate { return }
         addScore(index, on: node, resource.stickiness, because: .stickiness)
+    }
+
+    /// Lets an application that is about to start keep the stickiness that it had on its last node.
+    private mutating func preferLastNode(_ index: ResourceIndex, _ node: NodeIndex, of applications: Set<String>) {
+        for child in children(of: index) { preferLastNode(child, node, of: applications) }
+        let resource = state.resources[index]
+        guard applications.contains(resource.id), resource.activeNodes.isEmpty, placement[index].isManaged,
+            resource.meta["target-role"]?.lowercased() != "stopped", placement[index, node].isCandidate
+        else { return }
+        addScore(index, on: node, max(resource.stickiness, Score(1)), because: .lastRan)
     }
 
     /// Gives the instances of a database without a primary to the nodes that have every commit. With fewer instances

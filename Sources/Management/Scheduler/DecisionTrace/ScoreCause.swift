@@ -26,6 +26,8 @@ package enum ScoreCause: Sendable, Hashable {
     case deadLink
     /// A database has no primary, and the node has every commit.
     case latestData
+    /// An application that is not running ran on this node last.
+    case lastRan
     /// A failed operation bans the resource, through `on-fail` or a hard or fatal error.
     case failure(Failure)
     /// The named ticket is revoked, missing or in standby.

@@ -8,6 +8,7 @@ internal import Notifying
 internal import PostgreSQLAgent
 internal import SystemAccess
 internal import ToolReports
+internal import XMLTree
 
 /// The hidden commands that the daemon and Lockstep's own agents run.
 package let hiddenNodeCommands = [taskCommand, healthCommand, virtualIPCommand, postgreSQLAgentCommand]
@@ -41,7 +42,9 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
         return try NodeLog(session).lastLines(of: word(0), before: Int64(word(1)) ?? .max).joined(separator: "\n")
     case .readiness: return JSON.array(try ReadinessCheck(session).findings().map(\.json)).text
     case .containerImage: return try image(ofContainer: word(0))
-    case .inspect: return JSON.array(try Inspection(of: task.input, session).findings().map(\.json)).text
+    case .inspect:
+        let node = try NodeView(session, proposal: try XMLElement(parsing: Array(task.input.utf8)))
+        return JSON.array(try Inspection(session, node).findings(aboutProposed: task.arguments).map(\.json)).text
     case .unit: return try changeUnit(word(1), word(0), session)
     case .notify:
         try deliverNotice(task.input, session)
@@ -72,11 +75,13 @@ private func image(ofContainer name: String) throws(CommandFailure) -> String {
 
 private func changeUnit(_ unit: String, _ action: String, _ session: Session) throws(CommandFailure) -> String {
     guard hasServiceManager(session), AgentReference(.systemd, unit).isWellFormed else { return "" }
-    guard action == "enable-now" else {
-        return try disableAtBoot(unit, alsoStop: action == "disable-now") ? "enabled" : ""
-    }
+    switch action {
+    case "dependents": return activeDependents(of: unit).joined(separator: " ")
+    case "start": try systemctl(["start", "--", unit])
     // A unit that cannot be enabled, such as a generated one, must still be started.
-    for verb in ["start", "enable"] { try systemctl([verb, "--", unit]) }
+    case "enable-now": for verb in ["start", "enable"] { try systemctl([verb, "--", unit]) }
+    default: return try disableAtBoot(unit, alsoStop: action == "disable-now") ? "enabled" : ""
+    }
     return ""
 }
 

@@ -10,18 +10,19 @@ internal import XMLTree
 struct NodeView {
     let name: String
     let reader: ConfigurationReader
+    /// The configuration that is in effect, even if `reader` has a proposal.
+    let committed: ConfigurationReader
     /// The IDs of the primitives that may be running here.
     let active: Set<String>
     /// The names in this node's history by primitive. Those of a globally unique clone have an instance number.
     let instances: [String: [String]]
 
-    /// - Parameter additions: Resources to treat as if they were configured.
-    init(_ session: Session, adding additions: [XMLElement] = []) throws(CommandFailure) {
+    /// - Parameter proposal: A `configuration` element to treat as if it were in effect.
+    init(_ session: Session, proposal: XMLElement? = nil) throws(CommandFailure) {
         let (root, name) = (try session.connection().root(), try session.localNodeName())
-        var configuration = root.child("configuration") ?? XMLElement("configuration")
-        configuration.withChild("resources") { $0.children += additions }
         self.name = name
-        reader = ConfigurationReader(configuration, in: root)
+        committed = ConfigurationReader(root.child("configuration") ?? XMLElement("configuration"), in: root)
+        reader = proposal.map { ConfigurationReader($0, in: root) } ?? committed
         let state = root.child("status")?.children.first { $0["uname"] == name }
         active = Set(RecordedResource.active(in: state).map { baseName($0.id) })
         let recorded = state?.child("lrm")?.child("lrm_resources")?.children.compactMap(\.id) ?? []
@@ -29,12 +30,21 @@ struct NodeView {
     }
 
     func parameters(of primitive: ConfiguredPrimitive) -> [String: String] {
-        let pairs = reader.parameters(of: primitive, on: reader.usesRules(primitive) ? name : nil)
-        return Dictionary(pairs.filter { !$0.value.isEmpty }.map { ($0.name, $0.value) }) { $1 }
+        reader.parameterValues(of: primitive, on: reader.usesRules(primitive) ? name : nil)
+    }
+
+    /// Returns the directory on which a primitive mounts a file system, if it does.
+    func mountPoint(of primitive: ConfiguredPrimitive) -> String? {
+        primitive.element["type"] == "Filesystem" ? parameters(of: primitive)["directory"].map(resolvedPath) : nil
     }
 }
 
 extension ConfigurationReader {
+    /// Returns the parameters of a primitive that are not empty.
+    func parameterValues(of primitive: ConfiguredPrimitive, on node: String? = nil) -> [String: String] {
+        Dictionary(parameters(of: primitive, on: node).filter { !$0.value.isEmpty }.map { ($0.name, $0.value) }) { $1 }
+    }
+
     /// Returns the paths in a primitive's own `required-files`.
     func requiredFiles(of primitive: ConfiguredPrimitive) -> [String] {
         guard primitive.meta["required-files"] != nil else { return [] }

@@ -38,8 +38,7 @@ struct ReadinessCheck {
         self.session = session
         self.node = node
         primitives = node.reader.primitives()
-        mounts = primitives.filter { $0.element["type"] == "Filesystem" && !node.active.contains($0.id) }
-            .compactMap { node.parameters(of: $0)["directory"].map(resolvedPath) }
+        mounts = primitives.filter { !node.active.contains($0.id) }.compactMap(node.mountPoint)
         prerequisites = Prerequisites(node, primitives)
     }
 
@@ -53,6 +52,10 @@ struct ReadinessCheck {
         var all = checked.map { ($0, findings(about: $0, budget: &budget)) }.filter { !$1.isEmpty && mayRunHere($0) }
             .flatMap(\.1)
         all += leftovers(of: managed)
+        if case let applications = checked.filter({ $0.meta[DataPolicy.attribute] != nil }), !applications.isEmpty {
+            let inspection = Inspection(session, node)
+            all += applications.flatMap { inspection.problems(of: $0, budget: &budget) }
+        }
         let blamed = Set(all.filter { $0.kind == .notReady }.map(\.subject))
         let validated = Array(checked.lazy.filter { !blamed.contains($0.id) && isValidated($0) }.prefix(budget))
         // Agents create directories and change owners while they validate.

@@ -17,6 +17,20 @@ func properties(_ names: String, ofUnit unit: String) -> [String: String]? {
     return Dictionary(pairs.map { (String($0[0]), String($0[1])) }) { first, _ in first }
 }
 
+/// Returns the active services that systemd would stop together with a unit.
+func activeDependents(of unit: String) -> [String] {
+    var (found, next) = ([unit], 0)
+    while next < min(found.count, 100) {
+        let lists = properties("RequiredBy,BoundBy,ConsistsOf", ofUnit: found[next]) ?? [:]
+        found += lists.values.flatMap { $0.split(separator: " ") }.map(String.init).uniqued.filter {
+            $0.hasSuffix(".service") && !found.contains($0)
+                && properties("ActiveState", ofUnit: $0)?["ActiveState"] == "active"
+        }
+        next += 1
+    }
+    return Array(found.dropFirst())
+}
+
 /// Keeps systemd on this host from starting a unit at boot. Returns whether the unit was enabled.
 ///
 /// `systemctl disable` also deletes the link through which systemd knows a unit file outside its own directories, so that

@@ -1,5 +1,6 @@
 internal import APIMessages
 internal import Applications
+internal import CIBReading
 internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
@@ -8,6 +9,7 @@ internal import Fencing
 internal import JSONText
 internal import Scheduler
 internal import ToolReports
+internal import XMLTree
 
 /// `check …`: checks whether resources would survive failures.
 package let checkLevel = CommandLevel(
@@ -23,7 +25,7 @@ package let checkLevel = CommandLevel(
                 assumed to succeed, unless a health check has never passed. A power loss is reported separately from a
                 crash if it takes the node's BMC or hypervisor along. If a node has only one fence device, the loss of both
                 together is also simulated. The exit status is 0 if every resource would survive the crash or power loss of
-                any single node, and the loss of any single link.
+                any single node, and the loss of any single link, and every application still passes the checks of "protect".
 
                 An argument such as rack=a simulates the loss of all nodes with that node attribute at once, and rack=
                 does so for each value. The exit status then covers the losses that you named. Without arguments, the
@@ -127,7 +129,13 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     for difference in FileDifference.all(in: activity?.findings ?? [:]) {
         session.console.warning(difference.warning(programName: session.programName))
     }
-    guard isSafe else { throw ProgramExit(status: ExitCode.failure.rawValue) }
+    let configuration = present.input.cib.child("configuration") ?? XMLElement("configuration")
+    for sentence in ApplicationCatalog(ConfigurationReader(configuration)).applications.compactMap(\.dataConsequence) {
+        if asJSON { session.console.note(sentence) } else { session.console.printLines(sentence) }
+    }
+    let risks = activity.map { applicationRisks($0, programName: session.programName) } ?? []
+    for risk in risks { session.console.warning(risk) }
+    guard isSafe, risks.isEmpty else { throw ProgramExit(status: ExitCode.failure.rawValue) }
 }
 
 /// Returns the losses that an argument names: that of a node, or those of failure domains.

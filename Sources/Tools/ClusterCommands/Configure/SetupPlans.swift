@@ -1,4 +1,5 @@
 package import APIMessages
+internal import CIB
 package import ClusterSession
 package import CommandLineSupport
 package import ConfigurationLanguage
@@ -34,19 +35,34 @@ package func requireWorkingCluster(for purpose: String, _ session: Session) thro
     return activity
 }
 
-/// Prints what a command is about to do to the nodes that it has checked, and what it adds to the configuration.
-package func showSetupPlan(
-    checked nodes: [String], _ steps: [String], _ statements: [ConfigurationStatement], _ session: Session
-)
-    throws(CommandFailure)
-{
-    let console = session.console
-    console.printLines("Checked \(list(nodes, last: "and")). The plan:")
-    for step in steps + ["Add to the configuration:"] { console.printLines("  - " + step, hanging: 4) }
-    var draft = try session.currentDraft()
-    for statement in statements { try draft.add(statement) }
-    let renderer = ConfigurationText(of: draft.configuration, breaksLines: false)
-    let text = statements.compactMap { $0.element.id.flatMap(draft.object) }.map { "      " + renderer.render($0) }
-        .joined(separator: "\n")
-    console.print(console.isTerminal ? continued(text, to: console.width) : text)
+/// A change of the nodes and the configuration, which has been checked. The command line and the web UI share it.
+package protocol SetupProcedure {
+    /// Returns what `run` would do. Warnings, and the differences of files to copy, are printed.
+    func plan() throws -> SetupPlan
+
+    /// Asks for confirmation on a terminal, makes the change, and returns the result in a sentence or two.
+    func run() throws -> String
+}
+
+/// What a `SetupProcedure` is about to do.
+package struct SetupPlan {
+    /// The nodes that have been examined.
+    package let checked: [String]
+    /// A sentence for each step, apart from the change of the configuration.
+    package let steps: [String]
+    /// The configuration before and afterwards.
+    package let draft: ConfigurationDraft
+
+    package init(checked: [String], steps: [String], draft: ConfigurationDraft) {
+        (self.checked, self.steps, self.draft) = (checked, steps, draft)
+    }
+
+    package func show(on console: Console) throws {
+        let all = steps + (draft.isChanged ? ["Change the configuration:"] : [])
+        console.printLines(
+            (checked.isEmpty ? "" : "Checked \(list(checked, last: "and")). ")
+                + (all.isEmpty ? "The configuration needs no change." : "The plan:"))
+        for step in all { console.printLines("  - " + step, hanging: 4) }
+        ObjectDifference(from: draft.base, to: try CIBDocument(draft.edited)).print(on: console, indent: "      ")
+    }
 }

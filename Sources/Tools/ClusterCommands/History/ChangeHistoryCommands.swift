@@ -19,6 +19,7 @@ func showChangesOfConfiguration(_ session: Session, _ arguments: Arguments) thro
         // An agent's records would bury the administrator's changes.
         let lines = difference.removed + difference.added
         if wanted.isEmpty, !lines.isEmpty, lines.allSatisfy({ $0.contains(ReplicationRecord.prefix) }) { continue }
+        if wanted.isEmpty, change.onlyRecordsLastNodes { continue }
         let root = change.new.root
         let program = root["update-client"].map { " using \($0)" } ?? ""
         let node = root["update-origin"].map { " on \($0)" } ?? ""

@@ -1,4 +1,5 @@
 internal import CIB
+internal import CIBReading
 internal import ClusterConfiguration
 internal import ClusterTypes
 internal import CommandLineSupport
@@ -29,7 +30,7 @@ package struct ClusterOwnedSettings {
     @discardableResult
     package func preserve(in draft: inout ConfigurationDraft, keepsName: Bool = true) -> [String] {
         let messages = preserveNodes(in: &draft)
-        var names = Self.options.union([FencingTestRecord.attribute])
+        var names = Self.options.union([FencingTestRecord.attribute, LastRan.attribute])
         if keepsName, let clusterName, ConfigurationDraft(draft.base).clusterOption("cluster-name") == clusterName {
             names.insert("cluster-name")
         }

@@ -24,6 +24,14 @@ extension ConfigurationChange {
         return isSingleStep || !reversal(owned).draft.isChanged
     }
 
+    /// Whether nothing has changed but the DC's record of where the applications run.
+    package var onlyRecordsLastNodes: Bool {
+        var draft = ConfigurationDraft(old)
+        draft.configuration = new.configuration
+        ClusterOwnedSettings.preserveValues(in: &draft) { $0 == LastRan.attribute }
+        return !draft.isChanged
+    }
+
     /// Whether this may be several administrators' changes, because the node saved no version between them.
     package func isCombined(_ owned: ClusterOwnedSettings) -> Bool {
         guard !isSingleStep else { return false }

@@ -85,7 +85,7 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
     let fencing = try session.clusterSnapshot(of: session.connection().document()).fencing()
     for device in fencing.devices where device["pcmk_host_list"] == node.name {
         session.console.note(
-            "fence device \(device.id) is no longer needed. To delete it, run: \(program) --force configure delete \(device.id)"
+            "fence device \(device.id) is needed only if a host named \(node.name) joins again. Otherwise, run: \(program) --force configure delete \(device.id)"
         )
     }
     session.console.note(

@@ -1,88 +1,96 @@
 internal import APIMessages
-internal import Agents
 internal import Applications
+internal import CIBReading
 internal import ClusterSession
 internal import CommandLineSupport
-internal import XMLTree
+internal import ConfigurationLanguage
 
-/// What the members have found out about an application that is to be protected.
+/// What the members have found out about an application that is to be protected or changed.
 struct NodeSurvey {
-    private let protection: Protection
-    private var findings: [String: [NodeFinding]] = [:]
+    let inspection: NodeInspection
+    /// The IDs of its addresses that are new or have changed.
+    let addresses: [String]
+    private let application: Application
+    private let isCheckNew: Bool
+    private var id: String { application.id }
 
-    init(_ protection: Protection, primitives: [XMLElement], on nodes: [String], _ session: Session)
+    /// - Parameter draft: The configuration with the application in it.
+    init(
+        _ wanted: Application, replacing old: Application?, in draft: ConfigurationDraft, on nodes: [String],
+        _ session: Session
+    )
         throws(CommandFailure)
     {
-        self.protection = protection
-        let task = NodeTask(.inspect, input: XMLElement("resources", children: primitives).compact())
-        for node in nodes {
-            do { findings[node] = NodeFinding.list(parsing: try session.connection().ask(node, task)) ?? [] } catch {
-                throw CommandFailure(
-                    error.code, "cannot check \(node): \(error.message)", advice: "Nothing was changed.")
-            }
+        application = draft.catalog.application(wanted.id) ?? wanted
+        let new = application.addresses.filter { !$0.isShared && old?.addresses.contains($0) != true }
+        addresses = new.compactMap(\.id)
+        // A check cannot pass before its address exists, or if it is meant for the next version of the application.
+        isCheckNew =
+            wanted.check != old?.check && wanted.workload == old?.workload ?? wanted.workload
+            && !new.contains(where: wanted.isChecked)
+        inspection = try NodeInspection(of: addresses + [wanted.id], in: draft, on: nodes, session)
+    }
+
+    /// The nodes on which the application is running, sorted.
+    var running: [String] { inspection.nodes(.running, id) }
+
+    /// The node on which the application will stay, because it or one of its addresses is there already.
+    var place: String? {
+        (application.isOnAllNodes ? nil : running.first) ?? addresses.flatMap { inspection.nodes(.running, $0) }.first
+    }
+
+    /// The pairs of resources that systemd ties together, and the configuration does not.
+    var missingDependencies: [(id: String, need: String)] {
+        inspection.findings.sorted { $0.key < $1.key }.flatMap(\.value).filter { $0.kind == .requiresResource }
+            .map { [$0.subject, $0.detail] }.uniqued.map { ($0[0], $0[1]) }
+    }
+
+    /// Names the places with data of a kind, or returns `nil` if there are none.
+    func data(_ kind: NodeFinding.Kind) -> String? {
+        let places = inspection.details(kind, id).map(\.detail)
+        return places.isEmpty ? nil : dataSummary(places)
+    }
+
+    /// Returns what rules out protecting the application, apart from its data. Each problem names the remedy.
+    ///
+    /// - Parameter source: The node from which files are about to be copied, so that the others may lack them.
+    func problems(copyingFrom source: String?, adoptsAddresses: Bool) -> [String] {
+        var found = inspection.details(.obstacle, id)
+        found += inspection.details(.notReady, id).filter { $0.node == source ?? $0.node }.map {
+            ($0, "\($1). \(remedy(for: $1))")
         }
-    }
-
-    /// Returns the nodes that report something about a resource, sorted.
-    func nodes(_ kind: NodeFinding.Kind, _ resource: String? = nil) -> [String] {
-        findings.filter { $0.value.contains { $0.kind == kind && $0.subject == resource ?? protection.id } }.keys
-            .sorted()
-    }
-
-    /// The node on which the service will stay, because it or one of its addresses is there already.
-    var home: String? {
-        protection.addresses.lazy.flatMap { nodes(.running, $0.id) }.first
-            ?? (protection.isOnAllNodes ? nil : nodes(.running).first)
-    }
-
-    /// Returns what rules out protecting the application. Each problem names the node and the remedy.
-    func problems(on only: String? = nil) -> [String] {
-        var problems: [String] = []
-        for (node, all) in findings.sorted(by: { $0.key < $1.key }) where node == only ?? node {
-            for finding in all {
-                switch finding.kind {
-                case .notReady: problems.append("\(node): \(finding.detail). \(remedy(for: finding.detail))")
-                case .obstacle: problems.append("\(node): \(finding.detail)")
-                case .unhealthy:
-                    problems.append(
-                        "\(node): \(protection.id) is running, but its health check fails (\(finding.detail)). Correct --check, or repair the service"
-                    )
-                default: break
-                }
-            }
+        found += inspection.details(.unhealthy, id).filter { _ in isCheckNew }.map {
+            ($0, "\(id) is running, but its health check fails (\($1)). Correct --check, or repair the service")
         }
-        let running = nodes(.running)
-        if !protection.isOnAllNodes, running.count > 1 {
+        var problems = found.map(\.detail).uniqued.map { problem in
+            "\(list(found.filter { $0.detail == problem }.map(\.node).uniqued, last: "and")): \(problem)"
+        }
+        if !application.isOnAllNodes, running.count > 1 {
+            let command =
+                "\(application.workload.unit == nil ? "podman" : "systemctl") stop \(application.workload.identity.value)"
             problems.append(
-                "\(protection.id) is running on \(list(running, last: "and")). If it keeps no data, add --all-nodes. "
-                    + "Otherwise, on all nodes but one, run: \(stopCommand)")
+                "\(id) is running on \(list(running, last: "and")). If it keeps no data, add --all-nodes. "
+                    + "Otherwise, on all nodes but one, run: \(command)")
         }
-        for (id, parameters) in protection.addresses {
-            let (address, holders) = (parameters["ip"] ?? "", nodes(.running, id))
-            let wanted = protection.isOnAllNodes ? home : running.first ?? home
-            if let stray = holders.first(where: { $0 != wanted }) {
+        for address in addresses {
+            if let conflict = inspection.conflict(overAddressOf: address, adopts: adoptsAddresses) {
+                problems.append(conflict)
+            } else if let (node, ip) = inspection.details(.running, address).first(where: { $0.node != place }) {
                 problems.append(
-                    "\(stray): the address \(address) is assigned there, but belongs on \(wanted ?? ""). Remove it first"
-                )
-            } else if holders.isEmpty, !nodes(.addressAnswers, id).isEmpty,
-                !problems.contains(where: { $0.contains(address) })
-            {
-                problems.append("another host is using \(address). Choose a free address")
+                    "\(node): the address \(ip) is assigned there, but belongs on \(place ?? ""). Remove it first")
+            } else {
+                problems += inspection.obstacles(toAddress: address)
             }
         }
-        guard only == nil else { return problems }
+        guard source == nil else { return problems }
         return problems
-            + FileDifference.all(in: findings).map {
+            + FileDifference.all(in: inspection.findings).map {
                 "\($0.problem). To replace the other nodes' copies with this node's, add --copy-files"
             }
     }
 
-    private var stopCommand: String {
-        protection.agent == .podman ? "podman stop \(protection.id)" : "systemctl stop \(protection.agent.unitName)"
-    }
-
     private func remedy(for problem: String) -> String {
-        if protection.files.contains(where: { problem == "\($0) does not exist" }) {
+        if application.files.contains(where: { problem == "\($0) does not exist" }) {
             return "Create it there, or run this command with --copy-files on a node that has it"
         }
         if problem.hasPrefix("the image") { return "Pull or load it there" }

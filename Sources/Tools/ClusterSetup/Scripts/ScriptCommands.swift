@@ -49,7 +49,7 @@ package let scriptLevel = CommandLevel(
             "verify", "Show what a script would add to the configuration", usage: ["SCRIPT NAME=VALUE …"],
             words: scriptWords
         ) { session, arguments in
-            if let setup = try databaseSetup(session, arguments) { return try setup.showPlan() }
+            if let setup = try databaseSetup(session, arguments) { return try setup.plan().show(on: session.console) }
             for line in try chosen(arguments).lines(Array(arguments.words.dropFirst())) {
                 session.console.printLines(line.joined(separator: " "), hanging: 4)
             }
@@ -83,7 +83,10 @@ private func databaseSetup(_ session: Session, _ arguments: Arguments) throws ->
 }
 
 private func runServiceScript(_ session: Session, _ arguments: Arguments) throws {
-    if let setup = try databaseSetup(session, arguments) { return try setup.run() }
+    if let setup = try databaseSetup(session, arguments) {
+        _ = try setup.run()
+        return
+    }
     let lines = try chosen(arguments).lines(Array(arguments.words.dropFirst()))
     let statements = try lines.map { (line) throws(CommandFailure) in
         let statement = try parseStatement(line)

@@ -48,6 +48,11 @@ final class DryRunConnection: ClusterConnection {
 
     func activity() throws(CommandFailure) -> NodeStatus? { try live.activity() }
 
+    func ask(_ node: String, _ task: NodeTask) throws(CommandFailure) -> String {
+        guard task.kind == .inspect else { throw Self.unsupportedInDryRun }
+        return try live.ask(node, task)
+    }
+
     func perform(_ request: ClientRequest) throws(CommandFailure) {
         switch request {
         case .cleanup(let resource, _), .refresh(let resource, _): try checkCleanup(of: resource)

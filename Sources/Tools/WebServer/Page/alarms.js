@@ -30,8 +30,9 @@ on("status", () => {
   const names = services.flatMap((service) => service.ids);
   const verb = !known.status.down?.length ? "may be" : names.length === 1 ? "is" : "are";
   $("down").hidden = !services.length;
-  fill($("down"),
-    make("strong", {}, `${names.length > 4 ? `${names.length} resources` : enumerate(names)} ${verb} down`),
+  fill($("down-title"), make("strong", {}, `${names.length > 4 ? `${names.length} resources` : enumerate(names)} ${verb} down`),
+    make("span", {}, failuresOf(names)[0]));
+  fill($("down-details"),
     services.slice(0, serviceLimit).map(outage),
     services.length > serviceLimit && make("details", {}, make("summary", {}, `${services.length - serviceLimit} more`), services.slice(serviceLimit).map(outage)));
 });

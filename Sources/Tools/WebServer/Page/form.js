@@ -81,7 +81,7 @@ function render(selection, { title, revision, sections }, initial) {
   async function preview(event) {
     event.preventDefault();
     const changes = fields.map((field) => [field.input.name, field.change]).filter(([, value]) => value !== undefined);
-    if (revision && !changes.length) return fill(message, quiet("You have not changed anything."));
+    if ((revision || selection.object) && !changes.length) return fill(message, quiet("You have not changed anything."));
     const request = { action: "save", ...selection, revision, values: Object.fromEntries(changes) };
     submit.disabled = true;
     if (selection.application) fill(message, quiet("Checking all nodes…"));
@@ -93,7 +93,7 @@ function render(selection, { title, revision, sections }, initial) {
     const invalid = fields.find((field) => reasons[field.input.name]);
     fill(message, plan.error && !invalid && problem(plan.error));
     if (plan.error) (invalid?.input ?? submit).focus();
-    else showPreview(selection.application ? "Protect" : "Apply", request, plan);
+    else showPreview(selection.application && !selection.object ? "Protect" : "Apply", request, plan);
   }
 
   const isOpen = openDialog(title, make("form", { novalidate: true, submit: preview, change: toggle },

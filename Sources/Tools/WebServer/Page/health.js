@@ -5,7 +5,7 @@ import { describeFailures, downServices, failedID, isDevice, isDown, primitives,
 import { $, fill, list, make, plural, withCommands } from "./dom.js";
 
 /** The maximum number of problems that are visible at first. */
-const lineLimit = 5;
+const lineLimit = 2;
 
 /** Shows the summary at the top of the page: whether the cluster is healthy, and if not, what is wrong and how to fix it. */
 function showVerdict() {
@@ -46,8 +46,9 @@ function showVerdict() {
   $("verdict").dataset.text = text;
   $("verdict").className = `card ${look}`;
   lines = lines.map(withCommands);
+  const open = Boolean($("verdict").querySelector("details[open]"));
   fill($("verdict"), make("strong", {}, title), lines.length === 1 ? make("span", {}, lines[0]) : list(lines.slice(0, lineLimit)),
-    lines.length > lineLimit && make("details", {}, make("summary", {}, `${lines.length - lineLimit} more`), list(lines.slice(lineLimit))));
+    lines.length > lineLimit && make("details", { open }, make("summary", {}, `${lines.length - lineLimit} more`), list(lines.slice(lineLimit))));
 }
 
 on("status messaging trouble silent", showVerdict);

@@ -1,6 +1,7 @@
 // The web UI of a Lockstep node: login and navigation. It has no dependencies and no build step.
 
 import "./alarms.js";
+import "./applications.js";
 import { ask, follow, known, on, publish } from "./api.js";
 import { $ } from "./dom.js";
 import "./health.js";

@@ -45,8 +45,15 @@ import Testing
     }
 
     /// Found by the simulator: the node disarmed its watchdog, and the others took it for reset.
-    @Test func refreshDoesNotHideWhatANodeLeavesRunning() throws {
+    @Test(arguments: [false, true])
+    func refreshDoesNotHideWhatANodeLeavesRunning(isBundle: Bool) throws {
         let cluster = try TestCluster.withWatchdogs()
+        if isBundle {
+            cluster.change(["rsc_location", "primitive"].map { .deleteMatching(xpath: "//\($0)") })
+            try cluster.configure(1, "<bundle id='b'><podman image='i'/></bundle>", in: .resources)
+            cluster.run(.seconds(2))
+            #expect(cluster.nodes[0].active == ["b-podman-0"])
+        }
         cluster.setOption("maintenance-mode", "true")
         cluster.nodes[1].isDiskFrozen = true
         cluster.shutDown(1)

@@ -57,6 +57,8 @@ import ToolReports
 
     @Test(arguments: [
         ("protect", "exactly one unit"), ("protect a --command b", "exactly one unit"),
+        ("protect a.timer", "crm help lock"), ("protect a.path", "crm help lock"),
+        ("protect a --needs b", "called \"b\""),
         ("protect a --user b", "--user requires --command"),
         ("protect a --address 10.0.0.300", "is not an IP address"),
         ("protect a --check localhost:80/health", "invalid value"),

@@ -122,9 +122,11 @@ import XMLTree
             parsing: """
                 {"application":"unit","values":{"unit":"--force","address":"10.0.0.1 ::2","check":"/bin/a -b","all-nodes":"true"}}
                 """.utf8)
+        let arguments = try ProtectForm(request, view(as: nil)).arguments(request)
+        #expect(arguments.words == ["--force"])
         #expect(
-            try ProtectForm(request, view(as: nil)).words(request) == [
-                "--address=10.0.0.1", "--address=::2", "--check=/bin/a -b", "--all-nodes", "--", "--force",
+            arguments.values.map { "\($0) \($1)" } == [
+                "address 10.0.0.1", "address ::2", "check /bin/a -b", "all-nodes true",
             ])
         #expect(refusal { try ask(.form, "'application':'unit'", as: "alice") } == .insufficientPrivileges)
     }

@@ -1,0 +1,123 @@
+internal import CommandLineSupport
+internal import Glibc
+internal import ResourceProcesses
+internal import SystemAccess
+
+/// Collects the places where an application keeps data. It looks only at names and metadata, and opens no file.
+///
+/// - Source: docs/how-to/applications.md, "Decide what happens to the data".
+struct DataSearch {
+    struct Place: Hashable {
+        /// As in messages.
+        let name: String
+        /// Its path on this host, or `nil` if that is unknown.
+        let path: String?
+    }
+
+    /// Besides the system's directories for logs, caches and runtime state, those of packages that keep nothing else.
+    private static let transientDirectories =
+        ["/dev", "/proc", "/sys", "/run", "/tmp", "/var/cache", "/var/lock", "/var/log", "/var/run", "/var/tmp"]
+        + ["apache2", "haproxy", "httpd", "nginx", "sss", "systemd"].map { "/var/lib/\($0)" }
+    private static let transientNames: Set<Substring> = ["log", "logs", "cache", ".cache", "__pycache__"]
+    private static let transientEndings = [".log", "_log", ".out", ".pid", ".lock", ".sock"]
+    private static let databaseEndings = [".db", ".sqlite", ".sqlite3", ".rdb", ".mdb"]
+    /// A deployment changes such files while the service runs.
+    private static let sourceEndings = [".py", ".js", ".php", ".rb", ".pl", ".sh", ".jar", ".html", ".css", ".conf"]
+    private static let placeLimit = 50
+
+    private let configuration: [String]
+    private var paths: Set<String>
+    private var others: [Place] = []
+    /// How many more files may be looked at, because the service decides how many there are.
+    private var budget = 20_000
+
+    /// - Parameter configuration: The paths that the administrator keeps the same on all nodes.
+    init(named: [String], configuration: [String]) { (paths, self.configuration) = (Set(named), configuration) }
+
+    /// What was found, without what lies within another place.
+    var places: [Place] {
+        var outer: [String] = []
+        for path in paths.sorted() where outer.count < Self.placeLimit {
+            let real = resolvedPath(path)
+            if !outer.contains(where: { isPath(real, within: resolvedPath($0)) }) { outer.append(path) }
+        }
+        return outer.map { Place(name: $0, path: resolvedPath($0)) } + others.uniqued.prefix(Self.placeLimit)
+    }
+
+    /// Returns whether a path is that of a log, a cache, a PID file or the like.
+    static func isTransient(_ path: String) -> Bool {
+        transientDirectories.contains { isPath(path, within: $0) } || transientEndings.contains(where: path.hasSuffix)
+            || path.split(separator: "/").contains(where: transientNames.contains)
+    }
+
+    /// Returns the absolute paths in a command line or an assignment, including those in `sqlite:////srv/a.db`.
+    static func paths(in text: String) -> [String] {
+        text.split { " =:\"'!".contains($0) }.filter { $0.hasPrefix("/") }.map { normalizedPath(String($0)) }
+    }
+
+    mutating func add(_ place: Place) { others.append(place) }
+
+    /// Adds a path that is meant for data, whatever it is called.
+    mutating func add(declared path: String) { paths.insert(normalizedPath(path)) }
+
+    /// Adds a path that the application writes, or may write, unless it is transient.
+    mutating func add(written path: String) { if !Self.isTransient(path) { add(declared: path) } }
+
+    /// Adds the files that processes have open for writing, and those that they seem to have written and closed.
+    mutating func add(processes: [ProcessStatus]) {
+        guard let first = processes.map(\.startTime).min() else { return }
+        var workplaces: [String] = []
+        for process in processes.sorted(by: { $0.startTime < $1.startTime }).prefix(100) {
+            let directory = "/proc/\(process.id)"
+            workplaces += Self.paths(in: commandLine(of: process.id)) + [linkTarget("\(directory)/cwd") ?? "/"]
+            // Standard output and standard error are logs.
+            for number in Directory.names(in: "\(directory)/fd").compactMap({ Int($0) }).sorted().prefix(1000)
+            where number > 2 {
+                let link = "\(directory)/fd/\(number)"
+                // The link's permissions are the mode in which the file was opened.
+                guard let mode = status(of: link)?.st_mode, mode & S_IWUSR != 0, let path = linkTarget(link),
+                    path.hasPrefix("/"), !path.hasSuffix(" (deleted)"), File.isRegular(link)
+                else { continue }
+                add(written: path)
+            }
+        }
+        var now = timespec()
+        clock_gettime(CLOCK_REALTIME, &now)
+        let age = ProcessSnapshot.tick * (max(ProcessSnapshot.currentTime, first) - first)
+        add(workplaces: workplaces, changedSince: Duration(now) - age)
+    }
+
+    /// Adds the database files at and below some paths, and the files there that have changed since a time after the epoch.
+    mutating func add(workplaces: [String], changedSince start: Duration? = nil) {
+        let system = ["/etc", "/bin", "/sbin", "/lib", "/usr/bin", "/usr/sbin", "/usr/lib", "/usr/share"]
+        var pending = workplaces.uniqued.prefix(100).map { (path: resolvedPath($0), depth: 0) }[...]
+        while budget > 0, let (path, depth) = pending.popFirst() {
+            guard path != "/", !Self.isTransient(path), !system.contains(where: { isPath(path, within: $0) }) else {
+                continue
+            }
+            let file = status(of: path)
+            if Self.databaseEndings.contains(where: path.hasSuffix) {
+                add(declared: path)
+            } else if let file, file.st_mode & S_IFMT == S_IFDIR, depth < 3 {
+                let names = Directory.names(in: path, followingLink: false).filter {
+                    !$0.hasPrefix(".") && !["node_modules", "venv", "vendor"].contains($0)
+                }
+                pending += names.prefix(1000).map { ("\(path)/\($0)", depth + 1) }
+            } else if let file, let start, file.st_mode & (S_IFMT | S_IXUSR) == S_IFREG,
+                Duration(file.st_mtim) >= start,
+                !Self.sourceEndings.contains(where: path.hasSuffix),
+                !configuration.contains(where: { isPath(path, within: $0) })
+            {
+                add(declared: path)
+            }
+        }
+    }
+
+    private mutating func status(of path: String) -> stat? {
+        var status = stat()
+        budget -= 1
+        return budget >= 0 && lstat(path, &status) == 0 ? status : nil
+    }
+}
+
+func parentDirectory(of path: String) -> String { String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)]) }

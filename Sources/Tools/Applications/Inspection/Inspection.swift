@@ -1,0 +1,160 @@
+internal import APIMessages
+internal import Agents
+internal import CIBReading
+internal import ClusterSession
+internal import CommandLineSupport
+internal import ResourceProcesses
+internal import SystemAccess
+internal import SystemdUnits
+internal import XMLTree
+
+/// Examines applications on this node, without changing anything: before `crm protect` configures one, and afterwards
+/// with each readiness check.
+final class Inspection {
+    private let session: Session
+    private let node: NodeView
+    private let catalog: ApplicationCatalog
+    private let labels: ProcessLabels
+    private lazy var processes = ProcessSnapshot(labels: labels)
+    private lazy var storage = Storage(node, catalog)
+
+    init(_ session: Session, _ node: NodeView) {
+        (self.session, self.node, catalog) = (session, node, ApplicationCatalog(node.reader))
+        labels = ProcessLabels(node: node.name, root: session.root)
+    }
+
+    /// Returns all that there is to say about applications and addresses that are about to be configured or changed.
+    func findings(aboutProposed ids: [String]) throws(CommandFailure) -> [NodeFinding] {
+        let (readiness, addresses) = (ReadinessCheck(session, node), AddressInspection(session, node))
+        var (all, budget) = ([NodeFinding](), Int.max)
+        for primitive in ids.compactMap(catalog.primitive) {
+            var found: [NodeFinding]
+            if let application = catalog.application(primitive.id) {
+                found = findings(about: application, searchesData: true) + state(of: application)
+                if found.contains(where: { $0.kind == .running }), let check = node.reader.healthCheck(of: primitive),
+                    let problem = try HealthCheck.Target(check.target)?.problem(timeout: check.timeout)
+                {
+                    found.append(NodeFinding(subject: primitive.id, kind: .unhealthy, detail: printable(problem)))
+                }
+                found += readiness.findings(about: primitive, budget: &budget)
+            } else {
+                found =
+                    addresses.finding(about: primitive).map { [$0] }
+                    ?? readiness.findings(about: primitive, budget: &budget)
+            }
+            all += found
+        }
+        return all
+    }
+
+    /// Returns what `crm protect` would object to now.
+    func problems(of primitive: ConfiguredPrimitive, budget: inout Int) -> [NodeFinding] {
+        guard budget > 0, let application = catalog.application(primitive.id) else { return [] }
+        let isActive = node.active.contains(application.id)
+        // Podman would create its storage, which may belong on a file system that is not mounted here.
+        guard isActive || application.workload.unit != nil else { return [] }
+        budget -= 1
+        let searchesData = isActive && [.undecided, .shared].contains(application.dataPolicy)
+        var edits = catalog.lateAddresses(of: application).map {
+            "it starts before its address \($0), so it cannot bind to it"
+        }
+        if application.dataPolicy == .local, application.home == nil {
+            edits.append("no constraint keeps it on the node that has its data")
+        }
+        return findings(about: application, searchesData: searchesData).filter { $0.kind != .followingData }
+            + edits.map {
+                NodeFinding(subject: application.id, kind: .obstacle, detail: "\($0). Run that command again")
+            }
+    }
+
+    private func findings(about application: Application, searchesData: Bool) -> [NodeFinding] {
+        var (found, obstacles) = ([NodeFinding](), [String]())
+        var search = DataSearch(named: application.dataPaths, configuration: application.files)
+        switch application.workload {
+        case .unit(let name):
+            guard let unit = UnitInspection(name) else { break }
+            obstacles = unit.obstacle(hasCheck: application.check != nil).map { [$0] } ?? []
+            let required = unit.requirements { catalog.resource(ofUnit: $0) != nil }
+            found = dependencies(of: application, requiring: required.managed, startedBy: unit.starters)
+            let hasDatabase = catalog.primitives.contains { AgentReference(of: $0.element) == .postgreSQL }
+            for each in [unit] + required.others
+            where searchesData && !(hasDatabase && each.name.hasPrefix("postgresql")) {
+                each.addDirectories(to: &search)
+                search.add(processes: processes.processes.values.filter { $0.otherUnit == each.name }.map(\.status))
+            }
+        case .command(let line, _, let directory):
+            guard searchesData else { break }
+            search.add(workplaces: DataSearch.paths(in: line) + [directory].compactMap(\.self))
+            search.add(processes: ProcessLedger(labels: labels).census(of: application.id, in: processes).launched)
+        case .container(let name, _):
+            let container = ContainerInspection(name)
+            obstacles = container?.obstacle.map { [$0] } ?? []
+            if searchesData { container?.addData(to: &search) }
+        case .image(let image, let name, let options):
+            let mounts = ContainerMount.all(ofImage: image, options: options ?? "")
+            obstacles = mounts.compactMap { $0.obstacle(application: application.id) }
+            guard searchesData else { break }
+            for mount in mounts { mount.add(to: &search) }
+            ContainerInspection(name ?? application.id)?.addChangedFiles(to: &search)
+        }
+        found += obstacles.map { NodeFinding(subject: application.id, kind: .obstacle, detail: printable($0)) }
+        return found + (searchesData ? search.places.flatMap { storage.findings(about: $0, of: application) } : [])
+    }
+
+    /// Reports the units that systemd would start on another node than the cluster does.
+    private func dependencies(of application: Application, requiring units: [String], startedBy starters: [String])
+        -> [NodeFinding]
+    {
+        func need(_ id: String, _ other: String) -> NodeFinding? {
+            let isTied =
+                catalog.companions(of: id).contains(catalog.outermost(other))
+                || catalog.companions(of: other).contains(catalog.outermost(id))
+                    && catalog.primitive(id)?.isCloned == false
+            return isTied ? nil : NodeFinding(subject: id, kind: .requiresResource, detail: other)
+        }
+        return units.compactMap(catalog.resource).compactMap { need(application.id, $0) }
+            + starters.compactMap { starter in
+                if let id = catalog.resource(ofUnit: starter) { return need(id, application.id) }
+                guard UnitInspection.mayRun(starter) else { return nil }
+                let remedy = starter.hasSuffix(".service") ? "Protect \(starter) first" : "Remove that dependency"
+                return NodeFinding(
+                    subject: application.id, kind: .obstacle,
+                    detail:
+                        "\(starter) starts \(application.workload.identity.value) by itself, so it could run on two nodes. "
+                        + "\(remedy), or run there: systemctl disable --now \(starter)")
+            }
+    }
+
+    /// Returns whether an application is running, and what else matters only for taking it over.
+    private func state(of application: Application) -> [NodeFinding] {
+        var facts: [NodeFinding.Kind: String] = node.active.contains(application.id) ? [.running: ""] : [:]
+        let isNew = !node.committed.primitives().contains { $0.id == application.id }
+        switch application.workload {
+        case .unit(let unit):
+            guard let condition = session.agents.unit(of: application.workload.agent)?.condition else { break }
+            if condition.isActive { facts[.running] = "" }
+            if condition.problem == .enabled { facts[.unitEnabled] = unit }
+            if condition.problem == .generatedForBoot {
+                facts[.obstacle] =
+                    "\(unit) is generated from a file that also starts it at boot. Remove the [Install] section "
+                    + "of that file, or disable the init script. To find it, run there: systemctl cat \(unit)"
+            }
+        case .container(let name, _): if ContainerInspection(name)?.isRunning == true { facts[.running] = "" }
+        case .image(_, let name, _):
+            guard isNew, let name = ContainerInspection(name ?? application.id)?.name else { break }
+            facts[.obstacle] =
+                "a container named \(name) exists already. To protect it, use --container instead of --image"
+        case .command(let line, _, _):
+            guard isNew, let process = processes.processes.keys.first(where: { commandLine(of: $0) == line }) else {
+                break
+            }
+            facts[.obstacle] =
+                "the command is already running, and only a unit or a container can be adopted. To stop it, run there: kill \(process)"
+        }
+        return facts.map { NodeFinding(subject: application.id, kind: $0.key, detail: $0.value) }
+    }
+}
+
+func commandLine(of process: Int32) -> String {
+    procStrings("/proc/\(process)/cmdline").map { String(decoding: $0, as: UTF8.self) }.joined(separator: " ")
+}

@@ -1,0 +1,112 @@
+internal import CommandLineSupport
+internal import SystemAccess
+
+/// What systemd and the package manager know about a unit.
+///
+/// - Source: systemd.unit(5), systemd.service(5) and systemd.exec(5).
+struct UnitInspection {
+    private static let starterProperties = ["TriggeredBy", "RequiredBy", "WantedBy", "BoundBy", "UpheldBy"]
+    private static let hardDependencies = ["Requires", "BindsTo", "Requisite"]
+    private static let softDependencies = ["Wants", "Upholds", "PartOf"]
+    private static let otherProperties = [
+        "Id", "Type", "RemainAfterExit", "PIDFile", "FragmentPath", "User", "StateDirectory", "ReadWritePaths",
+        "WorkingDirectory", "ExecStart", "Environment",
+    ]
+    /// How many units are read to find indirect dependencies.
+    private static let dependencyLimit = 10
+
+    let name: String
+    private let values: [String: String]
+
+    /// Returns `nil` if systemd does not answer.
+    init?(_ name: String) {
+        let names = Self.starterProperties + Self.hardDependencies + Self.softDependencies + Self.otherProperties
+        guard let values = properties(names.joined(separator: ","), ofUnit: name) else { return nil }
+        (self.name, self.values) = (name, values)
+    }
+
+    private func words(_ properties: [String]) -> [String] {
+        properties.flatMap { values[$0]?.split(separator: " ") ?? [] }.map(String.init).uniqued
+    }
+
+    /// Returns why the cluster could not watch the unit, with the remedy.
+    func obstacle(hasCheck: Bool) -> String? {
+        if let id = values["Id"], id != name { return "\(name) is another name for \(id). Use that name" }
+        let (type, remains) = (values["Type"], values["RemainAfterExit"] == "yes")
+        if type == "oneshot", !remains {
+            return "\(name) runs once and exits. To run a job on only one node, see: crm help lock"
+        }
+        guard remains, !hasCheck, type == "oneshot" || type == "forking" && values["PIDFile"] == nil else { return nil }
+        return "\(name) stays active even if what it has launched dies, so the cluster would not notice a crash. "
+            + "Add a health check with --check"
+    }
+
+    // MARK: - Dependencies
+
+    /// The units that start this one. Targets are left out, because they are what enabling a unit attaches it to.
+    var starters: [String] { words(Self.starterProperties).filter { !$0.hasSuffix(".target") } }
+
+    /// Returns whether a unit is active, or will be after a boot.
+    static func mayRun(_ unit: String) -> Bool {
+        let state = properties("ActiveState,UnitFileState", ofUnit: unit)
+        return state?["ActiveState"] == "active" || state?["UnitFileState"] == "enabled"
+    }
+
+    /// Returns the cluster's units that this one depends on, and the other services that it cannot run without.
+    func requirements(isManaged: (_ unit: String) -> Bool) -> (managed: [String], others: [UnitInspection]) {
+        var (managed, read, seen, next) = ([String](), [self], Set([name]), 0)
+        while next < read.count {
+            let hard = read[next].words(Self.hardDependencies)
+            for other in hard + read[next].words(Self.softDependencies) where seen.insert(other).inserted {
+                if isManaged(other) {
+                    managed.append(other)
+                } else if hard.contains(other), other.hasSuffix(".service"), !isSystemUnit(other),
+                    read.count < Self.dependencyLimit, let unit = UnitInspection(other)
+                {
+                    read.append(unit)
+                }
+            }
+            next += 1
+        }
+        return (managed, Array(read.dropFirst()))
+    }
+
+    // MARK: - Data
+
+    /// Adds the directories that the unit declares, and those of its package. An empty one counts too, because many
+    /// services write their data only from time to time, or when they stop.
+    func addDirectories(to search: inout DataSearch) {
+        for entry in words(["StateDirectory"]) { search.add(declared: "/var/lib/" + entry.prefix { $0 != ":" }) }
+        let writable = words(["ReadWritePaths"]).map { String($0.drop { $0 != "/" }) }
+        let package = values["FragmentPath"].flatMap(Self.package)
+        let names = [String(name.prefix { $0 != "." && $0 != "@" }), values["User"], package?.name].compactMap(\.self)
+        let conventional = names.flatMap { ["/var/lib/\($0)", "/var/spool/\($0)"] } + (package?.directories ?? [])
+        for path in writable.filter({ !isPath($0, within: "/etc") }) + conventional where fileExists(path) {
+            search.add(written: path)
+        }
+        search.add(workplaces: words(["WorkingDirectory", "ExecStart", "Environment"]).flatMap(DataSearch.paths))
+    }
+
+    /// Returns the package that has installed a file, with its directories in /var/lib.
+    private static func package(of file: String) -> (name: String, directories: [String])? {
+        func lines(_ program: String, _ arguments: String...) -> [String]? {
+            systemCommand(program, arguments).flatMap { $0.status == 0 ? $0.lines : nil }
+        }
+        // With a merged /usr, dpkg may know the file under either name.
+        let plain = file.hasPrefix("/usr/") ? String(file.dropFirst(4)) : file
+        guard plain.hasPrefix("/lib/"),
+            let owner =
+                (lines("dpkg-query", "--search", plain) ?? lines("dpkg-query", "--search", "/usr" + plain)
+                ?? lines("rpm", "--query", "--queryformat=%{NAME}", "--file", file))?.last
+        else { return nil }
+        let name = String(owner.prefix { $0 != ":" })
+        let files = lines("dpkg-query", "--listfiles", name) ?? lines("rpm", "--query", "--list", name) ?? []
+        return (name, files.filter { $0.hasPrefix("/var/lib/") && $0.split(separator: "/").count == 3 })
+    }
+}
+
+/// Returns whether a unit is part of the operating system or of the cluster, and so must run on every node.
+package func isSystemUnit(_ unit: String) -> Bool {
+    ["lockstep", "lockstepd", "corosync", "pacemaker", "dbus"].contains { unit == $0 + ".service" }
+        || unit.hasPrefix("systemd-") || unit.hasSuffix(".target")
+}

@@ -1,0 +1,46 @@
+internal import APIMessages
+internal import Agents
+internal import Applications
+internal import CIB
+internal import CIBReading
+internal import JSONText
+internal import XMLTree
+
+/// What the overview shows about each application, apart from its state and nodes, which the status has.
+struct ApplicationRows {
+    let document: CIBDocument
+    let activity: NodeStatus?
+
+    var json: JSON { .array(ApplicationCatalog(ConfigurationReader(document.configuration)).applications.map(row)) }
+
+    private func row(_ application: Application) -> JSON {
+        func findings(_ kinds: NodeFinding.Kind...) -> JSON {
+            let own = kinds.flatMap { activity?.findings($0) ?? [] }.filter { $0.subject == application.id }
+            return .array(own.map { .object(["node": .string($0.node), "detail": .string($0.detail)]) })
+        }
+        return .object([
+            "id": .string(application.id), "kind": .string(application.workload.identity.kind),
+            "addresses": .strings(application.addresses.map(\.ip)), "starts": starts(of: application.id),
+            "has_check": .bool(application.check != nil), "home": application.home.map(JSON.string),
+            "all_nodes": .bool(application.isOnAllNodes), "data_policy": .string(application.dataPolicy.rawValue),
+            "ignored_check": findings(.healthCheckNeverPassed, .healthCheckIgnored),
+            "not_ready": findings(.notReady, .unitMissing, .linkDown), "local_data": findings(.localData),
+            "risks": findings(.obstacle, .requiresResource),
+        ])
+    }
+
+    /// For each node, when the cluster last started the application there, or found it running, on that node's clock.
+    private func starts(of id: String) -> JSON {
+        .array(
+            document.status.children("node_state").compactMap { state in
+                let entry = state.child("lrm")?.child("lrm_resources")?.children.first { $0.id.map(baseName) == id }
+                guard let last = entry.flatMap({ sortedHistory(of: $0).last { !$0.isRecurringOperation } }),
+                    let time = last["last-rc-change"].flatMap({ Int64($0) })
+                else { return nil }
+                return .object([
+                    "node": .string(state["uname"] ?? ""), "time": .number(Double(time)),
+                    "exact": .bool(last["operation"] == "start"),
+                ])
+            })
+    }
+}

@@ -1,0 +1,124 @@
+"""What `crm protect` does about an application's data, dependencies and addresses, on real systemd."""
+import shutil
+
+from harness import HARNESS
+from harness.lab import SERVICE_ADDRESS, eventually
+from test_applications import holders, wait_for_status, words
+
+
+def add_service(lab, name, *lines, command="/bin/sleep infinity"):
+    for host in lab.hosts:
+        host.add_unit(f"{name}.service", "\n".join(["[Install]", "WantedBy=multi-user.target", "[Service]", f"ExecStart={command}", *lines, ""]))
+
+
+def process(host, unit):
+    return host.sh(f"systemctl show --value -p MainPID {unit}")
+
+
+def active_on(lab, *units):
+    return [host.name for unit in units for host in lab.hosts if host.is_active(unit)]
+
+
+def add_storage(lab, name, directory):
+    """Adds a Filesystem resource on n1, whose storage both hosts have."""
+    for host in lab.hosts:
+        host.sh(f"mkdir -p /run/lab/{name} {directory}")
+    lab.configure(f"""primitive {name} Filesystem params device=/run/lab/{name} directory={directory} fstype=none options=bind force_unmount=safe
+        location cli-prefer-{name} {name} inf: n1""")
+    lab.hosts[0].sh(f"crm resource clear {name}")
+
+
+def test_data_needs_a_decision(pair):
+    n1, n2 = pair.hosts
+    n1.sh("crm resource meta fence-n1 set independent-power true; crm resource meta fence-n2 set independent-power true")
+    for host in pair.hosts:
+        host.sh("mkdir /var/local/work")
+    add_service(pair, "notes", "StateDirectory=notes")
+    add_service(pair, "ledger", command="/bin/sh -c 'exec sleep infinity 3>>/var/local/entries'")
+    add_service(pair, "quiet", "CacheDirectory=quiet", "WorkingDirectory=/var/local/work",
+                command="/bin/sh -c 'exec sleep infinity 3>>/var/cache/quiet/a 4>>quiet.log 5>quiet.pid 6</etc/passwd'")
+    n2.sh("systemctl start notes ledger quiet")
+    configuration = n1.sh("crm configure show")
+    for command, text in (("notes", "/var/lib/notes"), ("notes --data shared", "not shared"), ("ledger", "/var/local/entries"),
+                          ("quiet --data-path /srv/more", "/srv/more")):
+        refusal = words(n1, f"crm --force protect {command}", status=107)
+        assert text in refusal and "--data local: it stays on n2" in refusal
+    assert n1.sh("crm configure show") == configuration
+
+    shutil.copy(f"{HARNESS}/answer-prompts", pair.shared)
+    assert "notes stays on n2 with its data" in words(n1, "/run/lab/answer-prompts cancel:=local '(y/n)=y' -- crm protect notes")
+    assert "Copy no data" in words(n1, "crm protect quiet")
+    n1.sh("crm protect ledger --data disposable; crm resource restart ledger; crm --wait resource stop quiet; crm --wait resource start quiet")
+    assert active_on(pair, "notes", "ledger", "quiet") == ["n2"] * 3
+    prediction = words(n1, "crm check survive n2", status=1)
+    assert "is down whenever n2 is" in prediction and "ledger is disposable" in prediction
+
+    # A later version keeps a database, and opens it only for a moment.
+    n1.sh("crm check survive n1")
+    n2.sh("touch /var/local/work/orders.sqlite")
+    assert "/var/local/work/orders.sqlite" in words(n1, "crm check survive n1", status=1)
+    wait_for_status(n1, "quiet keeps data on n2")
+    plan = words(n1, "crm protect quiet --data disposable --data-path /srv/more")
+    assert "data-policy=disposable" in plan and "data-paths=" in plan
+    wait_for_status(n1, "keeps data", is_shown=False)
+    n1.sh("crm --wait node standby n2")
+    assert active_on(pair, "notes") == [] and active_on(pair, "ledger", "quiet") == ["n1"] * 2
+
+
+def test_what_an_application_needs_moves_with_it(pair):
+    n1, n2 = pair.hosts
+    add_storage(pair, "disk", "/var/lib/app")
+    add_service(pair, "cache")
+    add_service(pair, "app", "StateDirectory=app", "[Unit]", "Requires=cache.service", "After=cache.service")
+    add_service(pair, "worker", "[Unit]", "Requires=cache.service")
+    n1.sh("systemctl start app; echo order >/var/lib/app/orders")
+    before = process(n1, "app"), process(n1, "cache")
+    assert "Protect app.service first" in words(n1, "crm protect cache", status=1)
+    assert "Add --needs disk" in words(n1, "crm protect app --data disposable", status=1)
+    n1.sh("crm protect app --needs disk; crm protect cache; crm protect worker")
+    assert (process(n1, "app"), process(n1, "cache")) == before
+    for resource, host in (("cache", n2), ("app", n1)):
+        n1.sh(f"crm --wait resource move {resource} {host.name}; crm resource clear {resource}")
+        assert active_on(pair, "app", "cache", "worker") == [host.name] * 3 and host.sh("cat /var/lib/app/orders") == "order\n"
+    assert n1.status().find("failures/failure") is None
+
+    n1.sh("crm configure delete worker-with-cache; crm check survive || true")
+    wait_for_status(n1, "The unit of worker depends on that of cache")
+    assert "app needs cache" in words(n1, "crm unprotect cache", status=1)
+    assert "would stay stopped" in words(n1, "crm unprotect app", status=107)
+    n1.sh("crm --force unprotect app; crm unprotect worker; crm unprotect cache")
+    assert active_on(pair, "app") == [] and active_on(pair, "worker", "cache") == ["n1"] * 2 and pair.fenced() == []
+
+
+def test_addresses_are_checked_changed_and_shared(pair):
+    n1, n2 = pair.hosts
+    for name in ("first", "second"):
+        add_service(pair, name)
+    add_service(pair, "stack", "Type=oneshot", "RemainAfterExit=yes", command="/bin/true")
+    assert "Add a health check" in words(n1, "crm protect stack", status=1)
+    n1.sh("systemctl start first second; ip address add 10.77.1.9/24 dev eth1")
+    before = process(n1, "first"), process(n1, "second")
+    n1.sh(f"crm protect first --address {SERVICE_ADDRESS}")
+    configuration = n1.sh("crm configure show")
+    assert "group g-first first-vip first" in configuration
+    assert "not changed" in words(n2, f"crm protect first.service --address {SERVICE_ADDRESS}")
+    for address, text in (("10.77.1.1", "n1's own address"), ("10.77.0.2", "n2's own address"), ("10.77.1.9", "already assigned to n1"),
+                          ("10.77.1.100", "another host is using")):
+        assert text in words(n1, f"crm protect second --address {address}", status=1)
+        assert text in words(n1, f"crm resource param first-vip set ip {address}", status=1)
+    assert n1.sh("crm configure show") == configuration
+
+    assert "without restarting it" in words(n1, "crm protect first --check /bin/true")
+    n1.sh(f"crm protect second --address {SERVICE_ADDRESS}; crm protect first --address {SERVICE_ADDRESS} --address 10.77.1.51")
+    assert (process(n1, "first"), process(n1, "second")) == before
+    assert "restarts" in words(n1, f"crm protect first --address {SERVICE_ADDRESS} --address 10.77.1.52")
+    n1.sh("crm --wait resource move second n2; crm resource clear second")
+    assert [holders(pair, address) for address in (SERVICE_ADDRESS, "10.77.1.51", "10.77.1.52")] == [["n2"], [], ["n2"]]
+
+    before = process(n2, "second")
+    n1.sh("crm unprotect first")
+    assert process(n2, "second") == before and [holders(pair, address) for address in (SERVICE_ADDRESS, "10.77.1.52")] == [["n2"], []]
+    pair.configure("primitive extra ocf:pacemaker:Dummy\ngroup g-second first-vip second extra")
+    n1.sh("crm unprotect second")
+    eventually(lambda: pair.locations("extra") == holders(pair, SERVICE_ADDRESS) == ["n2"], "what was added by hand to keep running")
+    assert active_on(pair, "first", "second") == ["n2"] * 2 and n1.status().find("failures/failure") is None
