@@ -26,7 +26,7 @@ package struct OutageRecorder: Sendable {
     fileprivate enum Grounds: Comparable {
         /// No node has reported it as working.
         case notReported
-        /// It may have kept running on a node that was out of reach.
+        /// It may have kept running on a node that was out of reach, or whose probe has failed.
         case outOfReach
         /// It failed, was stopped or was fenced where it ran, or it had to be started. A failure that is reported later
         /// proves nothing: it may be that of a probe, or of another instance.
@@ -171,7 +171,9 @@ package struct OutageRecorder: Sendable {
             current.knownSince = isKnown ? moment.now : nil
         }
         current.wasKnown = current.wasKnown || isKnown
-        if reading.unfencedNode != nil || !moment.isComplete { current.grounds = max(current.grounds, .outOfReach) }
+        if reading.unfencedNode != nil || !moment.isComplete || hasFailed {
+            current.grounds = max(current.grounds, .outOfReach)
+        }
         if isRecovering, isStarting { current.grounds = .proved }
         let age = moment.now - current.start
         if !moment.isIdle { current.reactionDue = nil }

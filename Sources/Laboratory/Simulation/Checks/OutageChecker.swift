@@ -164,8 +164,9 @@ final class OutageChecker {
     func finish(client: OperatorClient) {
         guard waitForQuiet(.seconds(2)) else { return }
         checkThatNothingIsLeftOpen()
+        // A resource that has outlived a storage fencing counts as down here, but its monitor passes.
         guard let resource = cluster.resources.first,
-            let host = cluster.nodes.firstIndex(where: { $0.machine.runs(resource) })
+            let host = cluster.nodes.firstIndex(where: { $0.machine.runs(resource) && $0.machine.holds(resource) })
         else { return }
         let (counts, sent) = (cluster.nodes.indices.map { outages(on: $0).count }, messages.count)
         let start = cluster.now

@@ -82,6 +82,8 @@ final class TruthChecker {
                 lies.append("\(resource) runs on \(name), but the status does not show it there")
             }
         }
+        // The status marks a node that awaits fencing as unclean, and keeps showing whatever may run there.
+        if status.nodes.contains(where: { $0.name == name && $0.isUnclean }) { return lies }
         // Nothing monitors or restarts a resource in maintenance mode, or one that has been deleted.
         for resource in shown where !resource.isInMaintenance && !resource.isOrphaned && !resource.hasFailed {
             let id = resource.name

@@ -88,9 +88,12 @@ struct SurvivalChecker {
         core.document.status.forEachDescendant {
             if let failure = $0["name"].flatMap(FailureAttribute.parse) { failed.insert(String(failure.resource)) }
         }
+        // All nodes share the simulated device, so a survivor without quorum then cannot fence itself either.
+        let failsAtSuicide =
+            withPower && core.document.configuration.firstDescendant(id: "no-quorum-policy")?["value"] == "suicide"
         return prediction.filter { resource, survives in
             // The cluster retries a resource where it has failed, but no prediction can count on that.
-            (survives || !failed.contains(resource))
+            (survives || !failed.contains(resource) && !failsAtSuicide)
                 // What a stopped daemon has left running is beyond the cluster's knowledge.
                 && !cluster.nodes.contains { !$0.isUp && runs(resource, on: $0.machine, inAnyRole: true) }
         }

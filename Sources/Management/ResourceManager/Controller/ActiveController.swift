@@ -4,6 +4,7 @@ import ClusterTypes
 import Executor
 import Fencing
 import TransitionGraph
+import XMLTree
 
 /// The controller's state for as long as this node remains DC. It requests scheduler runs, executes the transitions and
 /// handles the results of their actions.
@@ -23,7 +24,7 @@ struct ActiveController: Sendable {
     private var hasAnnouncedRetries = false
     /// Why the scheduler may find more to do after the current transition, even if that goes as planned. Fencing erases
     /// a node's history, so what it ran in maintenance mode becomes managed again. A node's promotion score counts only
-    /// once the clone has been probed there.
+    /// once the clone has been probed there, and not in the transition that recovers from a failed promotion.
     private var reasonForAnotherRun: String?
 
     init(lastSchedule: UInt64) { scheduler = SchedulerTrigger(lastNumber: lastSchedule) }
@@ -181,12 +182,18 @@ struct ActiveController: Sendable {
         transition = ActiveTransition(run, staleComponents: stale, replacing: transition)
         dispatcher.reset(takingOver: takenOver)
         reasonForAnotherRun = nil
-        for entry in finished.completed { noteProbe(entry) }
+        for entry in finished.completed { noteCandidate(entry, in: context) }
     }
 
-    private mutating func noteProbe(_ entry: InFlightActions.Entry) {
-        guard entry.request.isProbe, entry.request["CRM_meta_promoted_max"] != nil else { return }
-        reasonForAnotherRun = "\(entry.resource) has been probed"
+    /// Asks for another scheduler run if a successful action may have made an instance fit for promotion.
+    private mutating func noteCandidate(_ entry: InFlightActions.Entry, in context: Context) {
+        guard entry.request["CRM_meta_promoted_max"] != nil else { return }
+        if entry.request.isProbe { reasonForAnotherRun = "\(entry.resource) has been probed" }
+        guard ["start", "demote"].contains(entry.request.operation) else { return }
+        let state = context.document.nodeState(of: entry.remote.map { NodeStateID($0) } ?? NodeStateID(entry.node))
+        if state?.firstDescendant(id: "\(entry.resource)_last_failure_0")?["operation"] == "promote" {
+            reasonForAnotherRun = "\(entry.resource) has been recovered from a failed promotion"
+        }
     }
 
     /// Returns the operations in the current transition that must wait for the running operation `entry`.
@@ -225,7 +232,7 @@ struct ActiveController: Sendable {
                 return reschedule(.soft, reason: "\(report.key) failed", into: &effects)
             }
             dispatcher.takenOver.end(report.transitionKey)
-            if let entry { noteProbe(entry) }
+            if let entry { noteCandidate(entry, in: context) }
             // The shutdown lock forced the resource onto this node, although another node may be preferred.
             if entry?.request.shutdownLock != nil, report.key.operation == "start" {
                 reschedule(.soft, reason: "the shutdown lock of \(report.key.resource) was released", into: &effects)
