@@ -248,6 +248,15 @@ def test_containers_are_adopted_created_and_recovered(pair):
     def process(host, name):
         return host.run("podman", "inspect", "--format={{.State.Pid}}", name).stdout.strip()
 
+    n1.sh("podman create --name brief --rm localhost/wiki")
+    assert "without --rm" in words(n1, "crm protect --container brief", status=1)
+    assert "exists already" in words(n1, "crm protect --image localhost/wiki --name brief", status=1)
+    assert "Remove --restart" in words(n1, "crm protect --image localhost/wiki --run-options=--restart=always", status=1)
+    assert "each stop deletes" in words(n1, f"{protect_image} --data local", status=1)
+    for host in pair.hosts:
+        host.sh("podman create --name full -v /pages localhost/wiki")
+    assert "the volume at /pages" in words(n1, "crm protect --container full", status=107)
+
     n2.sh("podman run --detach --name notes -v /usr:/usr:ro localhost/wiki")
     assert "n1: the container notes" in words(n2, f"crm protect --container notes {options}", status=1)
     n1.sh("podman create --name notes -v /usr:/usr:ro localhost/wiki")
@@ -258,9 +267,11 @@ def test_containers_are_adopted_created_and_recovered(pair):
     assert answer(pair) == "n1" and process(n2, "notes") == "0"
     n1.sh("crm unprotect notes")
 
-    assert "wiki is protected" in words(n2, protect_image)
+    assert "WARNING" not in words(n2, protect_image)
     host, other = (n1, n2) if answer(pair) == "n1" else (n2, n1)
     before = process(host, "wiki")
+    host.sh(f"touch /proc/{before}/root/orders")
+    assert "and with it /orders" in words(other, "crm check survive", status=1)
     host.sh("podman kill wiki")
     eventually(lambda: process(host, "wiki") not in (before, "0", "") and answer(pair) == host.name, "a new container")
     assert "listening" in words(other, "crm resource log wiki") and pair.fenced() == []

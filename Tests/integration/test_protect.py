@@ -37,7 +37,13 @@ def test_data_needs_a_decision(pair):
     add_service(pair, "ledger", command="/bin/sh -c 'exec sleep infinity 3>>/var/local/entries'")
     add_service(pair, "quiet", "CacheDirectory=quiet", "WorkingDirectory=/var/local/work",
                 command="/bin/sh -c 'exec sleep infinity 3>>/var/cache/quiet/a 4>>quiet.log 5>quiet.pid 6</etc/passwd'")
-    n2.sh("systemctl start notes ledger quiet")
+    add_service(pair, "back", "StateDirectory=back")
+    add_service(pair, "front", "[Unit]", "Wants=back.service")
+    n2.sh("systemctl start notes ledger quiet; mkdir /var/lib/back; echo order >/var/lib/back/orders")
+    assert "Keep front on n2 with its data in /var/lib/back" in words(n1, "crm protect front --data local --dry-run")
+    assert "front starts back.service" in words(n1, "crm protect front --data disposable --dry-run")
+    n1.sh("mkdir /var/lib/back; echo other >/var/lib/back/orders")
+    assert "First start it on the node" in words(n1, "crm protect front --data local", status=1)
     configuration = n1.sh("crm configure show")
     for command, text in (("notes", "/var/lib/notes"), ("notes --data shared", "not shared"), ("ledger", "/var/local/entries"),
                           ("quiet --data-path /srv/more", "/srv/more")):
@@ -53,10 +59,12 @@ def test_data_needs_a_decision(pair):
     prediction = words(n1, "crm check survive n2", status=1)
     assert "is down whenever n2 is" in prediction and "ledger is disposable" in prediction
 
-    # A later version keeps a database, and opens it only for a moment.
+    # A later version keeps a file, and opens it only for a moment.
     n1.sh("crm check survive n1")
-    n2.sh("touch /var/local/work/orders.sqlite")
-    assert "/var/local/work/orders.sqlite" in words(n1, "crm check survive n1", status=1)
+    n2.sh("echo order >/var/local/work/orders.json")
+    for command in ("true", "crm resource restart quiet"):
+        prediction = words(n1, f"{command}; crm check survive n1", status=1)
+        assert "/var/local/work/orders.json" in prediction and "all resources survive" not in prediction
     wait_for_status(n1, "quiet keeps data on n2")
     plan = words(n1, "crm protect quiet --data disposable --data-path /srv/more")
     assert "data-policy=disposable" in plan and "data-paths=" in plan
@@ -82,11 +90,19 @@ def test_what_an_application_needs_moves_with_it(pair):
         assert active_on(pair, "app", "cache", "worker") == [host.name] * 3 and host.sh("cat /var/lib/app/orders") == "order\n"
     assert n1.status().find("failures/failure") is None
 
+    for host in pair.hosts:
+        host.sh("printf '#!/bin/sh\\nsleep 999\\n' >/usr/local/bin/job; chmod +x /usr/local/bin/job")
+    assert "already running" in words(n1, "systemd-run --service-type=exec job; crm protect --command /usr/local/bin/job", status=1)
+    n1.sh("crm protect --command 'sleep 998' --name far; crm protect far --command 'sleep 997'; crm --wait resource move far n2")
+    assert "far is on n2" in words(n1, "crm protect --command 'sleep 996' --needs cache --needs far", status=1)
+
     n1.sh("crm configure delete worker-with-cache; crm check survive || true")
     wait_for_status(n1, "The unit of worker depends on that of cache")
     assert "app needs cache" in words(n1, "crm unprotect cache", status=1)
     assert "would stay stopped" in words(n1, "crm unprotect app", status=107)
-    n1.sh("crm --force unprotect app; crm unprotect worker; crm unprotect cache")
+    n1.sh("crm --force unprotect app; crm protect worker")
+    assert "no longer follows cache" in words(n1, "crm unprotect worker")
+    n1.sh("crm unprotect cache")
     assert active_on(pair, "app") == [] and active_on(pair, "worker", "cache") == ["n1"] * 2 and pair.fenced() == []
 
 

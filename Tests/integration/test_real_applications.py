@@ -94,10 +94,11 @@ def test_no_application_is_separated_from_its_data(pair, has_storage):
     n1, n2 = pair.hosts
     install_on_first_node(pair, has_storage)
     assert "anonymous volume" in words(n1, "crm protect --image localhost/wiki --data disposable", status=1)
+    assert "/var/lib/bind" in words(n1, "crm protect named", status=107) and "that it serves" in words(n1, "crm protect rsync", status=107)
     stateful = [application for application in APPLICATIONS if application.directory and not application.is_disposable]
     for application in APPLICATIONS:
         what = application.name if application.name in UNITS else f"--image localhost/wiki --run-options '{RUN_OPTIONS}'"
-        command = f"crm protect {what} --address {address(application)}"
+        command = f"crm protect {what} --address {address(application)}" + " --data-path /var/lib/samba/share" * (application.name == "smbd")
         if application.directory:
             refusal = words(n1, f"! {command}")
             assert application.directory in refusal or "the volume pages" in refusal

@@ -181,6 +181,7 @@ def protect_command():
     page.shows("#toast", "serve is protected", "10.97.0.60")
     assert subprocess.check_output(["curl", "-s", "--noproxy", "*", "http://10.97.0.60:8080/index.html"]) == b"the shop\n"
 
+    page.press("^Overview$", "nav")
     page.shows("#applications", "serve", "running", "10.97.0.60", "healthy", "ready")
     page.press("^Edit$", "#applications")
     page.enter("data", "disposable")

@@ -52,6 +52,14 @@ struct AddressInspection {
                 return (.obstacle, "\(text) is the network or broadcast address on \(link). Choose another")
             }
         }
+        if let length = network?.prefixLength, let wanted = parameters["cidr_netmask"].flatMap({ Int($0) }),
+            wanted < length
+        {
+            return (
+                .obstacle,
+                "the network on \(link) is a /\(length), so /\(wanted) would divert other traffic. Omit the prefix"
+            )
+        }
         if !hasCarrier {
             return (.obstacle, "\(link), which would have the address \(text), has no carrier. Check its cable")
         }

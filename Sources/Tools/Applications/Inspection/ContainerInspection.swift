@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import JSONText
 internal import SystemAccess
 
@@ -11,12 +12,21 @@ struct ContainerInspection {
     let name: String
     private let json: JSON
 
-    /// Returns `nil` if there is no such container.
+    /// Returns `nil` if there is no such container, or after a `failure`.
     init?(_ name: String) {
-        guard let line = podman("container", "inspect", "--format={{json .}}", "--", name)?.last,
-            let json = try? JSON(parsing: line.utf8)
+        guard let lines = podman("container", "inspect", "--", name)?.drop(while: { $0 != "[" }),
+            let end = lines.firstIndex(of: "]"),
+            let json = (try? JSON(parsing: lines[...end].joined().utf8))?.array?.first
         else { return nil }
-        (self.name, self.json) = (name, json.array?.first ?? json)
+        (self.name, self.json) = (name, json)
+    }
+
+    /// Returns why a container could not be inspected, or `nil` if it or podman does not exist.
+    static func failure(toInspect name: String) -> String? {
+        let answer = systemCommand("podman", ["container", "exists", "--", name])
+        guard answer?.status != 1, findProgram("podman") != nil else { return nil }
+        return "podman cannot tell about the container \(name)\(answer?.lines.last.map { " (\($0))" } ?? ""). "
+            + "To see why, run there: podman container inspect \(name)"
     }
 
     var isRunning: Bool { json["State"]?["Running"] == .bool(true) }
@@ -42,20 +52,54 @@ struct ContainerInspection {
 
     func addData(to search: inout DataSearch) {
         for mount in mounts { mount.add(to: &search) }
-        addChangedFiles(to: &search)
+        for path in ownFiles { search.add(DataSearch.Place(name: "\(path) inside the container", path: "/")) }
     }
 
-    /// Adds the files that the container has created outside its volumes.
-    func addChangedFiles(to search: inout DataSearch) {
-        let added = (podman("diff", "--", name) ?? []).filter { $0.hasPrefix("A /") }.map { String($0.dropFirst(2)) }
-        let parents = Set(added.map(parentDirectory))
-        let others = mounts.map(\.target) + ["/etc"]
-        for path in added.sorted()
-        where !parents.contains(path) && !DataSearch.isTransient(path)
-            && !others.contains(where: { isPath(path, within: $0) || isPath($0, within: path) })
-        {
-            search.add(DataSearch.Place(name: "\(path) inside the container", path: "/"))
+    /// The files that the container has created outside its volumes.
+    var ownFiles: [String] {
+        let lines = podman("container", "diff", "--", name) ?? []
+        let added = lines.filter { $0.hasPrefix("A /") }.map { String($0.dropFirst(2)) }
+        let (parents, others) = (Set(added.map(parentDirectory)), mounts.map(\.target) + ["/etc"])
+        return added.sorted().filter { path in
+            !parents.contains(path) && !DataSearch.isTransient(path)
+                && !others.contains { isPath(path, within: $0) || isPath($0, within: path) }
         }
+    }
+}
+
+/// An image from which the agent creates a container at each start. Each stop removes that with `podman rm -v`.
+struct ImageInspection {
+    let mounts: [ContainerMount]
+    private let name: String
+    private let options: [Substring]
+
+    init(_ image: String, container name: String, options: String) {
+        let format = "--format={{range $path, $_ := .Config.Volumes}}{{println $path}}{{end}}"
+        let declared = (podman("image", "inspect", format, "--", image) ?? []).filter { $0.hasPrefix("/") }
+        mounts = ContainerMount.all(in: options, imageVolumes: declared)
+        (self.name, self.options) = (name, options.split { $0 == " " || $0 == "=" })
+    }
+
+    /// Returns what a stop would delete, and what else rules the container out, with the remedies.
+    func obstacles(policy: DataPolicy) -> [String] {
+        var found = mounts.compactMap { $0.obstacle(application: name) }
+        if options.contains("--restart") {
+            found.append("only the cluster may restart the container. Remove --restart from --run-options")
+        }
+        if options.contains("--volumes-from") {
+            found.append("--volumes-from hides where the data is. Name each volume with -v")
+        }
+        let container = ContainerInspection(name)
+        if container == nil, let failure = ContainerInspection.failure(toInspect: name) { return [failure] }
+        let remedy = "Give it a volume in --run-options, or accept that with --data disposable"
+        if policy != .disposable, let files = container?.ownFiles, !files.isEmpty {
+            found.append(
+                "each stop deletes the container, and with it \(dataSummary(files)). Move that out of the container. \(remedy)"
+            )
+        } else if [.local, .shared].contains(policy), !mounts.contains(where: \.keepsData) {
+            found.append("each stop deletes the container with all that it has written. \(remedy)")
+        }
+        return found
     }
 }
 
@@ -70,12 +114,6 @@ struct ContainerMount: Equatable {
     var keepsData = true
 
     /// Returns what `podman run` would mount.
-    static func all(ofImage image: String, options: String) -> [ContainerMount] {
-        let format = "--format={{range $path, $_ := .Config.Volumes}}{{println $path}}{{end}}"
-        let declared = (podman("image", "inspect", format, "--", image) ?? []).filter { $0.hasPrefix("/") }
-        return all(in: options, imageVolumes: declared)
-    }
-
     static func all(in options: String, imageVolumes: [String]) -> [ContainerMount] {
         var (mounts, declared) = ([ContainerMount](), imageVolumes.map(normalizedPath))
         let words = options.split(whereSeparator: \.isWhitespace).flatMap { word -> [Substring] in
@@ -110,7 +148,7 @@ struct ContainerMount: Equatable {
                 && [nil, "false"].contains(value("ro", "readonly")))
     }
 
-    /// Returns an objection to an anonymous volume. The agent removes its container with `podman rm -v`.
+    /// Returns an objection to an anonymous volume.
     func obstacle(application: String) -> String? {
         guard source == nil, keepsData else { return nil }
         let name = "\(application)-\(target.split(separator: "/").last ?? "data")"

@@ -10,14 +10,14 @@ struct DataSearch {
     struct Place: Hashable {
         /// As in messages.
         let name: String
-        /// Its path on this host, or `nil` if that is unknown.
+        /// Its path on this host, or `nil` if that is unknown. It is `/` for anywhere on the system's own disk.
         let path: String?
     }
 
     /// Besides the system's directories for logs, caches and runtime state, those of packages that keep nothing else.
     private static let transientDirectories =
         ["/dev", "/proc", "/sys", "/run", "/tmp", "/var/cache", "/var/lock", "/var/log", "/var/run", "/var/tmp"]
-        + ["apache2", "haproxy", "httpd", "nginx", "sss", "systemd"].map { "/var/lib/\($0)" }
+        + ["apache2", "dpkg", "haproxy", "httpd", "nginx", "sss", "systemd", "ucf"].map { "/var/lib/\($0)" }
     private static let transientNames: Set<Substring> = ["log", "logs", "cache", ".cache", "__pycache__"]
     private static let transientEndings = [".log", "_log", ".out", ".pid", ".lock", ".sock"]
     private static let databaseEndings = [".db", ".sqlite", ".sqlite3", ".rdb", ".mdb"]
@@ -31,8 +31,13 @@ struct DataSearch {
     /// How many more files may be looked at, because the service decides how many there are.
     private var budget = 20_000
 
-    /// - Parameter configuration: The paths that the administrator keeps the same on all nodes.
-    init(named: [String], configuration: [String]) { (paths, self.configuration) = (Set(named), configuration) }
+    /// - Parameters:
+    ///   - earlier: The paths that were found before. They count for as long as they exist.
+    ///   - configuration: The paths that the administrator keeps the same on all nodes.
+    init(earlier: [String], configuration: [String]) {
+        self.configuration = configuration
+        paths = Set(earlier.filter { path in fileExists(path) && !configuration.contains { isPath(path, within: $0) } })
+    }
 
     /// What was found, without what lies within another place.
     var places: [Place] {
@@ -52,7 +57,7 @@ struct DataSearch {
 
     /// Returns the absolute paths in a command line or an assignment, including those in `sqlite:////srv/a.db`.
     static func paths(in text: String) -> [String] {
-        text.split { " =:\"'!".contains($0) }.filter { $0.hasPrefix("/") }.map { normalizedPath(String($0)) }
+        text.split { " \t=:;\"'!".contains($0) }.filter { $0.hasPrefix("/") }.map { normalizedPath(String($0)) }
     }
 
     mutating func add(_ place: Place) { others.append(place) }
@@ -98,9 +103,9 @@ struct DataSearch {
             let file = status(of: path)
             if Self.databaseEndings.contains(where: path.hasSuffix) {
                 add(declared: path)
-            } else if let file, file.st_mode & S_IFMT == S_IFDIR, depth < 3 {
+            } else if let file, file.st_mode & S_IFMT == S_IFDIR, depth < 4 {
                 let names = Directory.names(in: path, followingLink: false).filter {
-                    !$0.hasPrefix(".") && !["node_modules", "venv", "vendor"].contains($0)
+                    $0 == ".local" || !$0.hasPrefix(".") && !["node_modules", "venv", "vendor"].contains($0)
                 }
                 pending += names.prefix(1000).map { ("\(path)/\($0)", depth + 1) }
             } else if let file, let start, file.st_mode & (S_IFMT | S_IXUSR) == S_IFREG,
@@ -111,6 +116,17 @@ struct DataSearch {
                 add(declared: path)
             }
         }
+    }
+
+    /// Returns whether a place is, or contains, a file that is not empty.
+    mutating func hasFiles(in place: Place) -> Bool {
+        var pending = [place.path].compactMap { $0 == "/" ? nil : $0 }
+        while let path = pending.popLast() {
+            guard let file = status(of: path) else { continue }
+            if file.st_mode & S_IFMT == S_IFREG, file.st_size > 0 { return true }
+            pending += Directory.names(in: path, followingLink: false).prefix(100).map { "\(path)/\($0)" }
+        }
+        return false
     }
 
     private mutating func status(of path: String) -> stat? {

@@ -1,4 +1,4 @@
-internal import APIMessages
+package import APIMessages
 internal import Agents
 internal import CIBReading
 internal import ClusterSession
@@ -8,7 +8,14 @@ internal import SystemAccess
 internal import SystemdUnits
 internal import XMLTree
 
-/// Examines applications on this node, without changing anything: before `crm protect` configures one, and afterwards
+extension NodeFinding.Kind {
+    /// Some of the places with an application's local data are not empty. Only the task `inspect` reports this and the next.
+    package static let storedData = Self(rawValue: "stored_data")
+    /// An application's unit starts the service in the detail, which the cluster does not manage.
+    package static let requiresUnit = Self(rawValue: "requires_unit")
+}
+
+/// Examines applications on this node, without touching them: before `crm protect` configures one, and afterwards
 /// with each readiness check.
 final class Inspection {
     private let session: Session
@@ -16,6 +23,7 @@ final class Inspection {
     private let catalog: ApplicationCatalog
     private let labels: ProcessLabels
     private lazy var processes = ProcessSnapshot(labels: labels)
+    private lazy var foundData = FoundData(session)
     private lazy var storage = Storage(node, catalog)
 
     init(_ session: Session, _ node: NodeView) {
@@ -30,7 +38,7 @@ final class Inspection {
         for primitive in ids.compactMap(catalog.primitive) {
             var found: [NodeFinding]
             if let application = catalog.application(primitive.id) {
-                found = findings(about: application, searchesData: true) + state(of: application)
+                found = findings(aboutProposed: application)
                 if found.contains(where: { $0.kind == .running }), let check = node.reader.healthCheck(of: primitive),
                     let problem = try HealthCheck.Target(check.target)?.problem(timeout: check.timeout)
                 {
@@ -47,29 +55,51 @@ final class Inspection {
         return all
     }
 
-    /// Returns what `crm protect` would object to now.
-    func problems(of primitive: ConfiguredPrimitive, budget: inout Int) -> [NodeFinding] {
-        guard budget > 0, let application = catalog.application(primitive.id) else { return [] }
-        let isActive = node.active.contains(application.id)
+    /// Returns what `crm protect` would object to now in some applications, and remembers the data that it names.
+    func problems(of primitives: [ConfiguredPrimitive], budget: inout Int) -> [NodeFinding] {
+        defer { foundData.save { catalog.primitive($0) != nil } }
+        let applications = primitives.compactMap { catalog.application($0.id) }.prefix(budget)
+        budget -= applications.count
+        return applications.flatMap(problems)
+    }
+
+    private func problems(of application: Application) -> [NodeFinding] {
+        let (id, isActive) = (application.id, node.active.contains(application.id))
+        let isOpen = [.undecided, .shared].contains(application.dataPolicy)
+        var search = DataSearch(earlier: foundData[id], configuration: application.files)
         // Podman would create its storage, which may belong on a file system that is not mounted here.
-        guard isActive || application.workload.unit != nil else { return [] }
-        budget -= 1
-        let searchesData = isActive && [.undecided, .shared].contains(application.dataPolicy)
+        var found =
+            isActive || application.workload.unit != nil
+            ? examine(application, &search, addsData: isActive && isOpen) : []
+        if isOpen { found += search.places.flatMap { storage.findings(about: $0, of: application) } }
+        foundData[id] = found.filter { $0.kind == .localData }.map(\.detail)
         var edits = catalog.lateAddresses(of: application).map {
             "it starts before its address \($0), so it cannot bind to it"
         }
         if application.dataPolicy == .local, application.home == nil {
             edits.append("no constraint keeps it on the node that has its data")
         }
-        return findings(about: application, searchesData: searchesData).filter { $0.kind != .followingData }
+        return found.filter { ![.followingData, .requiresUnit].contains($0.kind) }
             + edits.map {
-                NodeFinding(subject: application.id, kind: .obstacle, detail: "\($0). Run that command again")
+                NodeFinding(subject: id, kind: .obstacle, detail: "\($0). To correct that, run: crm protect \(id)")
             }
     }
 
-    private func findings(about application: Application, searchesData: Bool) -> [NodeFinding] {
+    private func findings(aboutProposed application: Application) -> [NodeFinding] {
+        var search = DataSearch(earlier: foundData[application.id], configuration: application.files)
+        var found = examine(application, &search, addsData: true) + state(of: application)
+        for place in search.places {
+            let verdict = storage.findings(about: place, of: application)
+            let isFilled = verdict.contains { $0.kind == .localData } && search.hasFiles(in: place)
+            found += verdict + (isFilled ? [NodeFinding(subject: application.id, kind: .storedData, detail: "")] : [])
+        }
+        return found
+    }
+
+    /// Returns the obstacles and dependencies of an application.
+    private func examine(_ application: Application, _ search: inout DataSearch, addsData: Bool) -> [NodeFinding] {
         var (found, obstacles) = ([NodeFinding](), [String]())
-        var search = DataSearch(named: application.dataPaths, configuration: application.files)
+        for path in application.dataPaths where addsData { search.add(declared: path) }
         switch application.workload {
         case .unit(let name):
             guard let unit = UnitInspection(name) else { break }
@@ -77,28 +107,36 @@ final class Inspection {
             let required = unit.requirements { catalog.resource(ofUnit: $0) != nil }
             found = dependencies(of: application, requiring: required.managed, startedBy: unit.starters)
             let hasDatabase = catalog.primitives.contains { AgentReference(of: $0.element) == .postgreSQL }
-            for each in [unit] + required.others
-            where searchesData && !(hasDatabase && each.name.hasPrefix("postgresql")) {
+            let others = required.others.filter { !hasDatabase || !$0.name.hasPrefix("postgresql") }
+            found += others.filter(\.keepsRunning).map {
+                NodeFinding(subject: application.id, kind: .requiresUnit, detail: $0.name)
+            }
+            guard addsData else { break }
+            if unit.isFileServer, application.dataPaths.isEmpty {
+                search.add(
+                    DataSearch.Place(name: "the directories that it serves (name them with --data-path)", path: nil))
+            }
+            for each in [unit] + others {
                 each.addDirectories(to: &search)
                 search.add(processes: processes.processes.values.filter { $0.otherUnit == each.name }.map(\.status))
             }
         case .command(let line, _, let directory):
-            guard searchesData else { break }
+            guard addsData else { break }
             search.add(workplaces: DataSearch.paths(in: line) + [directory].compactMap(\.self))
             search.add(processes: ProcessLedger(labels: labels).census(of: application.id, in: processes).launched)
         case .container(let name, _):
-            let container = ContainerInspection(name)
-            obstacles = container?.obstacle.map { [$0] } ?? []
-            if searchesData { container?.addData(to: &search) }
+            guard let container = ContainerInspection(name) else {
+                obstacles = ContainerInspection.failure(toInspect: name).map { [$0] } ?? []
+                break
+            }
+            obstacles = container.obstacle.map { [$0] } ?? []
+            if addsData { container.addData(to: &search) }
         case .image(let image, let name, let options):
-            let mounts = ContainerMount.all(ofImage: image, options: options ?? "")
-            obstacles = mounts.compactMap { $0.obstacle(application: application.id) }
-            guard searchesData else { break }
-            for mount in mounts { mount.add(to: &search) }
-            ContainerInspection(name ?? application.id)?.addChangedFiles(to: &search)
+            let inspection = ImageInspection(image, container: name ?? application.id, options: options ?? "")
+            obstacles = inspection.obstacles(policy: application.dataPolicy)
+            for mount in inspection.mounts where addsData { mount.add(to: &search) }
         }
-        found += obstacles.map { NodeFinding(subject: application.id, kind: .obstacle, detail: printable($0)) }
-        return found + (searchesData ? search.places.flatMap { storage.findings(about: $0, of: application) } : [])
+        return found + obstacles.map { NodeFinding(subject: application.id, kind: .obstacle, detail: printable($0)) }
     }
 
     /// Reports the units that systemd would start on another node than the cluster does.
@@ -125,6 +163,14 @@ final class Inspection {
             }
     }
 
+    private static func isProcess(_ process: Int32, running line: String) -> Bool {
+        let (actual, wanted) = (commandLine(of: process), String(line.trimmingPrefix("exec ")))
+        // The command line of a script begins with its interpreter.
+        return actual == wanted
+            || actual.hasSuffix(" " + wanted) && isInterpreter(actual.prefix { $0 != " " })
+                && !actual.contains(" --command ")
+    }
+
     /// Returns whether an application is running, and what else matters only for taking it over.
     private func state(of application: Application) -> [NodeFinding] {
         var facts: [NodeFinding.Kind: String] = node.active.contains(application.id) ? [.running: ""] : [:]
@@ -137,7 +183,7 @@ final class Inspection {
             if condition.problem == .generatedForBoot {
                 facts[.obstacle] =
                     "\(unit) is generated from a file that also starts it at boot. Remove the [Install] section "
-                    + "of that file, or disable the init script. To find it, run there: systemctl cat \(unit)"
+                    + "of that file, or, for an init script, disable the unit. To find it, run there: systemctl cat \(unit)"
             }
         case .container(let name, _): if ContainerInspection(name)?.isRunning == true { facts[.running] = "" }
         case .image(_, let name, _):
@@ -145,7 +191,8 @@ final class Inspection {
             facts[.obstacle] =
                 "a container named \(name) exists already. To protect it, use --container instead of --image"
         case .command(let line, _, _):
-            guard isNew, let process = processes.processes.keys.first(where: { commandLine(of: $0) == line }) else {
+            guard isNew, let process = processes.processes.keys.first(where: { Self.isProcess($0, running: line) })
+            else {
                 break
             }
             facts[.obstacle] =

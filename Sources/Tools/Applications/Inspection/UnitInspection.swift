@@ -6,8 +6,7 @@ internal import SystemAccess
 /// - Source: systemd.unit(5), systemd.service(5) and systemd.exec(5).
 struct UnitInspection {
     private static let starterProperties = ["TriggeredBy", "RequiredBy", "WantedBy", "BoundBy", "UpheldBy"]
-    private static let hardDependencies = ["Requires", "BindsTo", "Requisite"]
-    private static let softDependencies = ["Wants", "Upholds", "PartOf"]
+    private static let dependencyProperties = ["Requires", "BindsTo", "Requisite", "Wants", "Upholds", "PartOf"]
     private static let otherProperties = [
         "Id", "Type", "RemainAfterExit", "PIDFile", "FragmentPath", "User", "StateDirectory", "ReadWritePaths",
         "WorkingDirectory", "ExecStart", "Environment",
@@ -20,7 +19,7 @@ struct UnitInspection {
 
     /// Returns `nil` if systemd does not answer.
     init?(_ name: String) {
-        let names = Self.starterProperties + Self.hardDependencies + Self.softDependencies + Self.otherProperties
+        let names = Self.starterProperties + Self.dependencyProperties + Self.otherProperties
         guard let values = properties(names.joined(separator: ","), ofUnit: name) else { return nil }
         (self.name, self.values) = (name, values)
     }
@@ -52,16 +51,16 @@ struct UnitInspection {
         return state?["ActiveState"] == "active" || state?["UnitFileState"] == "enabled"
     }
 
-    /// Returns the cluster's units that this one depends on, and the other services that it cannot run without.
+    /// Returns the cluster's units that this one depends on, and the other services that it does.
     func requirements(isManaged: (_ unit: String) -> Bool) -> (managed: [String], others: [UnitInspection]) {
         var (managed, read, seen, next) = ([String](), [self], Set([name]), 0)
         while next < read.count {
-            let hard = read[next].words(Self.hardDependencies)
-            for other in hard + read[next].words(Self.softDependencies) where seen.insert(other).inserted {
+            for other in read[next].words(Self.dependencyProperties) where seen.insert(other).inserted {
                 if isManaged(other) {
                     managed.append(other)
-                } else if hard.contains(other), other.hasSuffix(".service"), !isSystemUnit(other),
-                    read.count < Self.dependencyLimit, let unit = UnitInspection(other)
+                } else if other.hasSuffix(".service"), !isSystemUnit(other),
+                    read.count < Self.dependencyLimit, let unit = UnitInspection(other),
+                    unit.values["FragmentPath"] != nil
                 {
                     read.append(unit)
                 }
@@ -71,7 +70,17 @@ struct UnitInspection {
         return (managed, Array(read.dropFirst()))
     }
 
+    /// Whether it is a daemon, and not a job.
+    var keepsRunning: Bool { values["Type"] != "oneshot" }
+
     // MARK: - Data
+
+    /// Whether it serves directories that only its configuration names.
+    var isFileServer: Bool {
+        ["nfs-server", "proftpd", "pure-ftpd", "rsync", "rsyncd", "smb", "smbd", "tftpd-hpa", "vsftpd"].contains {
+            name == $0 + ".service"
+        }
+    }
 
     /// Adds the directories that the unit declares, and those of its package. An empty one counts too, because many
     /// services write their data only from time to time, or when they stop.
@@ -101,7 +110,12 @@ struct UnitInspection {
         else { return nil }
         let name = String(owner.prefix { $0 != ":" })
         let files = lines("dpkg-query", "--listfiles", name) ?? lines("rpm", "--query", "--list", name) ?? []
-        return (name, files.filter { $0.hasPrefix("/var/lib/") && $0.split(separator: "/").count == 3 })
+        // Many packages, such as bind9, create their directory in a script.
+        let script = (lines("dpkg-query", "--control-show", name, "postinst") ?? []).filter {
+            !trimmed($0).hasPrefix("#")
+        }
+        let directories = (files + script.flatMap(DataSearch.paths)).filter { $0.hasPrefix("/var/lib/") }
+        return (name, directories.filter { $0.split(separator: "/").count == 3 })
     }
 }
 

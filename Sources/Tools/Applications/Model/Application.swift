@@ -95,7 +95,7 @@ package struct ApplicationCatalog {
                 guard Score(parsing: constraint["score"]) == .infinity else { continue }
                 primaries[outermost(id), default: []].append(outermost(primary))
             } else if let id = constraint["rsc"], constraint.id?.hasSuffix(Application.homeEnding) == true {
-                homes[outermost(id)] = constraint.child("rule")?.child("expression")?["value"]
+                homes[id] = constraint.child("rule")?.child("expression")?["value"]
             }
         }
     }
@@ -150,7 +150,7 @@ package struct ApplicationCatalog {
         application.files = reader.requiredFiles(of: primitive)
         application.dataPolicy = meta[DataPolicy.attribute].flatMap(DataPolicy.init) ?? .undecided
         application.dataPaths = meta["data-paths"]?.split(separator: " ").map(String.init) ?? []
-        application.home = homes[top]
+        application.home = homes[id] ?? homes[top]
         application.addresses = primitives(in: group(of: id)).compactMap { Application.Address($0, reader) }
         for other in (predecessors[top] ?? []).uniqued {
             let address = self.primitive(other).flatMap { Application.Address($0, reader) }

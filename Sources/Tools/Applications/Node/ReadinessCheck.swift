@@ -20,7 +20,6 @@ internal import XMLTree
 struct ReadinessCheck {
     /// How many programs one check may run, so that it ends in time however many resources there are.
     private static let programLimit = 200
-    private static let interpreters = ["sh", "bash", "python", "perl", "ruby", "node", "php", "java"]
     private static let systemDirectories = ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/lib"]
 
     private let session: Session
@@ -53,8 +52,7 @@ struct ReadinessCheck {
             .flatMap(\.1)
         all += leftovers(of: managed)
         if case let applications = checked.filter({ $0.meta[DataPolicy.attribute] != nil }), !applications.isEmpty {
-            let inspection = Inspection(session, node)
-            all += applications.flatMap { inspection.problems(of: $0, budget: &budget) }
+            all += Inspection(session, node).problems(of: applications, budget: &budget)
         }
         let blamed = Set(all.filter { $0.kind == .notReady }.map(\.subject))
         let validated = Array(checked.lazy.filter { !blamed.contains($0.id) && isValidated($0) }.prefix(budget))
@@ -209,8 +207,7 @@ struct ReadinessCheck {
             let isBuiltIn = !program.contains("/") && runShellLine("command -v \"$1\" >/dev/null", program)
             return isBuiltIn ? nil : "the program \(program) is not installed"
         }
-        let name = program.split(separator: "/").last?.prefix { $0.isLetter } ?? ""
-        guard Self.interpreters.contains(String(name)),
+        guard isInterpreter(program[...]),
             let script = words.dropFirst().first(where: { !$0.hasPrefix("-") }),
             script.hasPrefix("/"), isPlain(script), isLocal(script), !fileExists(script)
         else { return nil }
@@ -251,6 +248,11 @@ struct ReadinessCheck {
         else { return nil }
         return "the image \(image) is missing"
     }
+}
+
+func isInterpreter(_ program: Substring) -> Bool {
+    ["sh", "bash", "python", "perl", "ruby", "node", "php", "java"].contains(
+        program.split(separator: "/").last?.prefix { $0.isLetter })
 }
 
 /// The reason that a node gives for a unit that it lacks.

@@ -76,9 +76,11 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         }
     }
     let asJSON = arguments.value("output-as") == "json"
+    let risks = activity.map { applicationRisks($0, programName: session.programName) } ?? []
     let report = FailoverPredictionReport(
         console: session.console, groups: ResourceGroups(in: present.input.cib), programName: session.programName,
-        powerRemedy: { $0.remedy(present.status, settings, programName: session.programName) })
+        hasRisks: !risks.isEmpty, powerRemedy: { $0.remedy(present.status, settings, programName: session.programName) }
+    )
     var isSafe = true
     var documents: [JSON] = []
     for loss in losses {
@@ -133,7 +135,6 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
     for sentence in ApplicationCatalog(ConfigurationReader(configuration)).applications.compactMap(\.dataConsequence) {
         if asJSON { session.console.note(sentence) } else { session.console.printLines(sentence) }
     }
-    let risks = activity.map { applicationRisks($0, programName: session.programName) } ?? []
     for risk in risks { session.console.warning(risk) }
     guard isSafe, risks.isEmpty else { throw ProgramExit(status: ExitCode.failure.rawValue) }
 }

@@ -8,8 +8,14 @@ struct FailoverPredictionReport {
     let console: Console
     let groups: ResourceGroups
     var programName = "crm"
+    /// Whether an application may start without its data, or is otherwise unsafe.
+    var hasRisks = false
     /// Returns the advice on fence devices that fail with their node.
     var powerRemedy: (PowerDependence) -> String = { _ in "" }
+
+    private var success: String {
+        hasRisks ? "all resources would run, but see the warnings below" : "all resources survive"
+    }
 
     /// - Parameter isCrashOnly: Whether a power loss has another outcome, so that "fails" would promise too much.
     func text(_ survival: FailoverPrediction, isCrashOnly: Bool = false) -> String {
@@ -40,7 +46,7 @@ struct FailoverPredictionReport {
         guard !survival.isSafe else {
             let isIdle = survival.ends.allSatisfy(\.services.isEmpty)
             return
-                ([isIdle ? "\(title) nothing changes: no resources are running." : "\(title) all resources survive."]
+                ([isIdle ? "\(title) nothing changes: no resources are running." : "\(title) \(success)."]
                 + details(survival))
                 .joined(separator: "\n")
         }
@@ -78,7 +84,7 @@ struct FailoverPredictionReport {
         guard survival.isSafe else {
             return "\(title) \(sides), and \(subject(survival))\(because(survival))\(losesAll(survival) ? "." : ":")"
         }
-        guard survival.ends.count > 1 else { return "\(title) \(sides), and all resources survive." }
+        guard survival.ends.count > 1 else { return "\(title) \(sides), and \(success)." }
         let winners = survival.ends.map { list($0.nodes, last: "and") }
         return "\(title) \(sides), and the partitions race to fence each other. All resources survive on the winner, "
             + "\(list(winners, last: "or"))."

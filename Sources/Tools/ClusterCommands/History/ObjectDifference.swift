@@ -25,8 +25,12 @@ package struct ObjectDifference: Equatable {
     }
 
     func print(on console: Console, indent: String = "") {
-        for line in removed { console.printLines(console.styled(indent + "- " + line, .red), hanging: 4) }
-        for line in added { console.printLines(console.styled(indent + "+ " + line, .green), hanging: 4) }
+        for line in removed {
+            console.printLines(console.styled(indent + "- " + line, .red), hanging: max(4, indent.count + 2))
+        }
+        for line in added {
+            console.printLines(console.styled(indent + "+ " + line, .green), hanging: max(4, indent.count + 2))
+        }
     }
 
     /// Renders each configuration object in crmsh syntax.

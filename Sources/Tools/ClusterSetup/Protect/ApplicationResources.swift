@@ -29,7 +29,7 @@ extension ConfigurationDraft {
         }
         try writeAddresses(of: application, replacing: old?.addresses ?? [])
         try writeDependencies(of: application, replacing: old)
-        if old?.home != application.home { try writeHome(of: application) }
+        try writeHome(of: application, replacing: old?.home)
 
         // Without stickiness, the scheduler moves resources to balance the load.
         let catalog = catalog
@@ -85,13 +85,19 @@ extension ConfigurationDraft {
         }
     }
 
-    private mutating func writeHome(of application: Application) throws(CommandFailure) {
+    private mutating func writeHome(of application: Application, replacing old: String?) throws(CommandFailure) {
         let (id, top) = (application.id, outermost(application.id))
-        removeConstraints { $0.id?.hasSuffix(Application.homeEnding) == true && [id, top].contains($0["rsc"]) }
+        let own = (configuration.child("constraints")?.children ?? []).filter {
+            $0.id == id + Application.homeEnding
+                || $0.id?.hasSuffix(Application.homeEnding) == true && [id, top].contains($0["rsc"])
+        }
+        // A new group takes over its members' constraints, but this one must hold if the application leaves the group.
+        guard application.home != old || own.contains(where: { $0["rsc"] != id }) else { return }
+        for name in own.compactMap(\.id) { _ = try delete(name) }
         // A ban from its only node would keep it down.
         try set(["migration-threshold": application.home.map { _ in "INFINITY" }], in: "meta_attributes", of: id)
         guard let home = application.home else { return }
-        try add("location", id + Application.homeEnding, top, "rule", "-inf:", "#uname", "ne", home)
+        try add("location", id + Application.homeEnding, id, "rule", "-inf:", "#uname", "ne", home)
     }
 
     // MARK: - Addresses
@@ -102,6 +108,7 @@ extension ConfigurationDraft {
         let (id, group) = (application.id, catalog.group(of: application.id))
         let own = application.addresses.filter { !$0.isShared }
         var spare = try handOver(old.filter { !$0.isShared && !own.map(\.id).contains($0.id) }.compactMap(\.id))
+        if !own.isEmpty, resource(group) != nil, container(of: id) == nil { try addMember(id, toGroup: group, nil) }
         for address in own {
             // Changing a resource, unlike replacing it, restarts the application around its address.
             let name = address.id ?? (spare.isEmpty ? freeID("\(id)-vip") : spare.removeFirst())

@@ -36,15 +36,16 @@ struct DataDecision {
     var refusal: CommandFailure {
         let isFalseClaim = application.dataPolicy == .shared
         let options = choices.filter { !isFalseClaim || $0.policy != .shared }.map {
-            "--data \($0.policy.rawValue): \($0.meaning)."
+            "       --data \($0.policy.rawValue): \($0.meaning)."
         }
         return CommandFailure(
             .unsafe,
             isFalseClaim
                 ? "\(application.id) keeps data in \(places), on a node's own file system, which is not shared"
                 : problem,
-            advice: (["Nothing was changed. Choose what happens to the data:"] + options + storageAdvice).joined(
-                separator: "\n"))
+            advice: (["Nothing was changed. Choose what happens to the data:"] + options
+                + storageAdvice.map { "       " + $0 }).joined(
+                    separator: "\n"))
     }
 
     /// Asks on a terminal, and otherwise throws `refusal`.

@@ -68,7 +68,9 @@ struct ProtectPlanner {
         }
         try refuse(
             survey.problems(copyingFrom: awaitsFiles ? activity.node : nil, adoptsAddresses: session.options.forces))
-        let home = try survey.place ?? lastNode() ?? activity.node
+        let holders = survey.inspection.nodes(.storedData, id)
+        let known = try survey.place ?? lastNode() ?? (holders.count == 1 ? holders.first : nil)
+        let home = known ?? activity.node
         while let places = survey.data(.localData), [.undecided, .shared].contains(application.dataPolicy) {
             application.dataPolicy = try DataDecision(application: application, places: places, home: home).ask(
                 on: session.console)
@@ -76,8 +78,15 @@ struct ProtectPlanner {
         }
         if application.dataPolicy == .local {
             if application.isOnAllNodes { throw CommandFailure.usage("protect: --data local rules out --all-nodes") }
-            let holders = survey.inspection.nodes(.localData, id)
-            application.home = application.home ?? survey.place ?? (holders.count == 1 ? holders[0] : home)
+            // A command cannot be started by hand first, so there the choice is made by typing this on the right node.
+            let isDoubtful = !holders.contains(home) || known == nil && application.workload.unit != nil
+            if application.home == nil, !holders.isEmpty, isDoubtful {
+                try refuse([
+                    "\(id) has data on \(list(holders, last: "and")), but is not running there. "
+                        + "First \(survey.running.isEmpty ? "start it on" : "move it to") the node whose data it should keep"
+                ])
+            }
+            application.home = application.home ?? home
         }
         try refuse(try placementProblems(survey))
         return survey
@@ -85,7 +94,10 @@ struct ProtectPlanner {
 
     private mutating func addDependencies(_ survey: NodeSurvey) throws {
         let catalog = try proposal().catalog
-        for (other, need) in survey.missingDependencies where other == id { application.add(need: need, in: catalog) }
+        for (other, need) in survey.missingDependencies where other == id {
+            application.add(need: need, in: catalog)
+            session.console.note("\(id) needs \(need), because its unit depends on it")
+        }
         // Of two units that require each other, one must start first.
         for (other, _) in survey.missingDependencies where other != id && !application.needs.contains(other) {
             guard catalog.applications.contains(where: { $0.id == other }) else {
@@ -103,8 +115,8 @@ struct ProtectPlanner {
     /// Returns why the change would stop the application, or would move something that is running.
     private func placementProblems(_ survey: NodeSurvey) throws -> [String] {
         let (status, catalog, program) = (try session.status(), try proposal().catalog, session.programName)
-        let nodes = survey.running.isEmpty ? [application.home].compactMap(\.self) : survey.running
-        let whereabouts = "\(id) \(survey.running.isEmpty ? "stays" : "is running") on"
+        var nodes = survey.running.isEmpty ? [application.home].compactMap(\.self) : survey.running
+        var whereabouts = "\(id) \(survey.running.isEmpty ? "stays" : "is running") on"
         var problems = status.nodes.filter { existing == nil && $0.isStandby && nodes.contains($0.name) }.map {
             "\(whereabouts) \($0.name), which is in standby, so the cluster would stop it there. First run: \(program) node online \($0.name)"
         }
@@ -117,6 +129,8 @@ struct ProtectPlanner {
                 problems.append(
                     "\(id) needs \(partner.id), which is not running. First run: \(program) resource start \(partner.id)"
                 )
+            } else if nodes.isEmpty, partner.isPlaced, !application.isOnAllNodes {
+                (nodes, whereabouts) = (places, "\(partner.id) is on")
             } else if !(application.isOnAllNodes && dependents.contains(partner.id)),
                 let node = nodes.first(where: { !places.contains($0) })
             {
@@ -165,12 +179,21 @@ struct ProtectPlanner {
         let known = existing.map { Dependency.all(of: $0, in: draft.catalog) } ?? []
         steps += Dependency.all(of: application, in: draft.catalog).filter { !known.contains($0) }.map { need in
             switch need.kind {
+            case .companion where application.home != nil:
+                "Start \(id) after \(need.id), which returns to \(application.home ?? "") whenever it can."
             case .companion: "Start \(id) after \(need.id), and move them together."
             case .clone: "Start \(id) only where \(need.id) is running."
             case .primary: "Let \(id) follow the primary of \(need.id), and never move that."
             case .addressOfPrimary: "Let \(id) follow \(need.id), and never move that."
             case .remote: "Start \(id) after \(need.id), on any node."
             }
+        }
+        if case let units = survey.inspection.details(.requiresUnit, id).map(\.detail).uniqued, !units.isEmpty,
+            existing == nil, !application.isOnAllNodes, application.home == nil
+        {
+            session.console.warning(
+                "\(id) starts \(list(units, last: "and")), which the cluster does not stop when \(id) moves. "
+                    + "If that must not run on two nodes, protect it too")
         }
         steps += dependents.map { "Start \($0) after \(id) on the same node, because its unit depends on it." }
         if let unit = application.workload.unit, !enabled.isEmpty {

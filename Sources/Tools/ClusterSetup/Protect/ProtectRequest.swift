@@ -59,15 +59,19 @@ struct ProtectRequest {
     private static func identify(_ arguments: Arguments, _ catalog: ApplicationCatalog, _ session: Session)
         throws(CommandFailure) -> (existing: Application?, wanted: Application)
     {
-        guard arguments.words.count + ["command", "container", "image"].count(where: arguments.has) == 1 else {
+        let all = catalog.primitives.compactMap { catalog.application($0.id) }
+        let kinds = ["command", "container", "image"].count(where: arguments.has)
+        let isByName =
+            arguments.words.count == 1
+            && all.contains { $0.id == arguments.word(0) && $0.id == arguments.value("name") ?? $0.id }
+        guard arguments.words.count + kinds == 1 || isByName && kinds == 1 else {
             throw .usage(
                 "protect: expected exactly one unit, --command, --container or --image",
                 advice: "For example: crm protect myapp.service --address 10.0.0.10")
         }
-        let (all, name) = (catalog.primitives.compactMap { catalog.application($0.id) }, arguments.value("name"))
+        let name = arguments.value("name")
         let named = all.first { $0.id == name ?? arguments.word(0) }
-        let isByName = named?.id == arguments.word(0)
-        let given = if let named, isByName { named.workload } else { try workload(arguments, session) }
+        let given = if let named, isByName, kinds == 0 { named.workload } else { try workload(arguments, session) }
         let twins = all.filter { $0.workload.identity == given.identity }
         let existing = named ?? (name == nil && twins.count == 1 ? twins.first : nil)
         var wanted = existing ?? Application(id: name ?? defaultName(of: given), workload: given)

@@ -39,6 +39,7 @@ package struct UnprotectProcedure: SetupProcedure {
     /// The cluster's file systems that it follows. systemd must not start it, because they may move away.
     private let storage: [String]
     private let lastNode: String?
+    private let needs: [String]
 
     package init(_ name: String, _ session: Session) throws {
         _ = try requireWorkingCluster(for: "removing an application", session)
@@ -75,6 +76,7 @@ package struct UnprotectProcedure: SetupProcedure {
         (self.session, self.id, workload, lastNode) = (
             session, id, catalog.application(id)?.workload, catalog.lastNode(of: id)
         )
+        needs = catalog.application(id)?.needs.filter { catalog.primitive($0)?.known.isAddress != true } ?? []
         nodes = status.places(of: id).map(\.node).uniqued.sorted()
         storage = catalog.companions(of: id).flatMap(catalog.primitives).filter { $0.element["type"] == "Filesystem" }
             .map(\.id)
@@ -120,6 +122,11 @@ package struct UnprotectProcedure: SetupProcedure {
             if ids.count > 1 {
                 session.console.warning(
                     "the virtual address is gone. If \(unit) listens only on it, assign it to the node, and restart the unit"
+                )
+            }
+            for need in needs {
+                session.console.warning(
+                    "\(unit) no longer follows \(need), which the cluster may still move. If it cannot do without it, unprotect that too"
                 )
             }
             for node in nodes { try handBack(unit, with: dependents[node] ?? [], on: node) }

@@ -1,3 +1,4 @@
+internal import CIBReading
 package import CommandLineSupport
 internal import ToolReports
 internal import XMLTree
@@ -91,6 +92,9 @@ extension XMLElement {
             let value = attributes[index].value
             if attributes[index].name == "id" || referringAttributes.contains(attributes[index].name), value == old {
                 attributes[index].value = new
+            } else if attributes[index].name == "value", self["name"] == LastRan.attribute {
+                attributes[index].value = LastRan.applications(in: value).map { $0 == old ? new : $0 }.joined(
+                    separator: " ")
             } else if attributes[index].name == "devices" {
                 attributes[index].value = value.split(separator: ",").map { $0 == old ? new : String($0) }
                     .joined(separator: ",")

@@ -121,7 +121,7 @@ struct ProtectForm {
             let label = "“\(field.label)”"
             return text.replacing("add --\(field.name)", with: "select " + label)
                 .replacing("run this command with --\(field.name)", with: "select " + label)
-                .replacing(" --\(field.name)", with: " " + label).replacing("\n--\(field.name)", with: "\n" + label)
+                .replacing(" --\(field.name)", with: " " + label)
         }
     }
 

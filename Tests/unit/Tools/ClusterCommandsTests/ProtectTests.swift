@@ -88,9 +88,16 @@ extension ConfigurationDraft {
         var draft = try configuration()
         try draft.protect("a") { ($0.dataPolicy, $0.home) = (.local, "n1") }
         try draft.protect("a") { $0.addresses = [.init(ip: "10.0.0.1")] }
-        #expect(draft.ties.last == "location a-stays-with-its-data g-a rule -inf: #uname ne n1")
+        #expect(draft.ties.last == "location a-stays-with-its-data a rule -inf: #uname ne n1")
         try draft.protect("a") { ($0.dataPolicy, $0.home) = (.disposable, nil) }
         #expect(draft.ties == ["group g-a a-vip a"])
+    }
+
+    @Test func renamedApplicationKeepsItsLastNode() throws {
+        var draft = try configuration(["node 1: n1 attributes lockstep-last-ran=a"])
+        try draft.protect("a")
+        try draft.rename("a", to: "b")
+        #expect(draft.catalog.lastNode(of: "b") == "n1")
     }
 
     @Test func applicationFollowsADatabaseWithoutHavingASay() throws {
