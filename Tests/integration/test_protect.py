@@ -118,6 +118,7 @@ def test_addresses_are_checked_changed_and_shared(pair):
     configuration = n1.sh("crm configure show")
     assert "group g-first first-vip first" in configuration
     assert "not changed" in words(n2, f"crm protect first.service --address {SERVICE_ADDRESS}")
+    assert "Omit the prefix" in words(n1, "crm protect second --address 10.77.1.80/8", status=1)
     for address, text in (("10.77.1.1", "n1's own address"), ("10.77.0.2", "n2's own address"), ("10.77.1.9", "already assigned to n1"),
                           ("10.77.1.100", "another host is using")):
         assert text in words(n1, f"crm protect second --address {address}", status=1)

@@ -37,7 +37,7 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
     guard partners.isEmpty else {
         throw CommandFailure(
             .failure, "other resources depend on \(id) through \(list(partners.compactMap(\.id), last: "and"))",
-            advice: "Nothing was changed. Delete those constraints first.")
+            advice: "Nothing was changed. First unprotect those applications, or delete those constraints.")
     }
     try confirm(
         session,

@@ -308,7 +308,7 @@ struct FailureSimulation {
             survival.obstacle =
                 "no fence device can fence \(node)" + (failed.isEmpty ? "" : " (\(list(failed, last: "and")) failed)")
         }
-        if survival.obstacle == nil { explain(&survival, strongest.input) }
+        if survival.obstacle == nil { explain(&survival, strongest) }
         return survival
     }
 
@@ -328,8 +328,8 @@ struct FailureSimulation {
         return end
     }
 
-    private func explain(_ survival: inout FailoverPrediction, _ input: SchedulerInput) {
-        let subjects = explainAll(input)
+    private func explain(_ survival: inout FailoverPrediction, _ part: Part) {
+        let (subjects, remaining) = (explainAll(part.input), part.places)
         for end in survival.ends.indices {
             for index in survival.ends[end].services.indices where survival.ends[end].services[index].after.isEmpty {
                 let name = survival.ends[end].services[index].name
@@ -338,9 +338,12 @@ struct FailureSimulation {
                 let lack = unready.first {
                     survival.ends[end].nodes.contains($0.node) && top?.find($0.resource).isEmpty == false
                 }
+                // The first instance may be one that has no node left, which is not why the others stay unpromoted.
+                let standbys = survival.ends[end].services[index].isPromoted ? remaining[name]?.all.sorted() : nil
+                let unpromoted = standbys.map { "it would not be promoted on \(list($0, last: "or"))." }
                 survival.ends[end].services[index].reason =
                     lack.map { "\($0.node) is not ready to run \($0.resource), because \($0.reason)." }
-                    ?? subject?.brief.first
+                    ?? unpromoted ?? subject?.brief.first
             }
         }
     }

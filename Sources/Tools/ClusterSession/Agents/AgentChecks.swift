@@ -84,6 +84,7 @@ extension Session {
             }
             once("\(id): alert agent \(path) does not exist on this node; install it on every node", console.warning)
         }
+        for warning in draft.databaseColocationWarnings(programName: programName) { once(warning, console.warning) }
         draft.configuration.child("resources")?.forEachDescendant { element in
             guard ["primitive", "template"].contains(element.name), let id = element.id else { return }
             let before = draft.base.configuration.child("resources")?.firstDescendant(id: id)
@@ -116,6 +117,24 @@ extension Session {
             for clash in draft.sharedValues(of: element, agent, metadata) { once(clash, console.warning) }
         }
         return problems
+    }
+}
+
+extension ConfigurationDraft {
+    /// Warns of each new colocation that a standby of the protected PostgreSQL would satisfy.
+    func databaseColocationWarnings(programName: String) -> [String] {
+        let databases = (configuration.child("resources")?.children("clone") ?? [])
+            .filter { $0.child("primitive").flatMap { AgentReference(of: $0) } == .postgreSQL }.compactMap(\.id)
+        return (configuration.child("constraints")?.children ?? []).compactMap { constraint in
+            guard let database = constraint["with-rsc"], databases.contains(database),
+                constraint["with-rsc-role"] == nil,
+                constraint["score"]?.hasPrefix("-") != true,
+                base.configuration.child("constraints")?.children.contains(constraint) != true
+            else { return nil }
+            return
+                "\(constraint.id ?? ""): \(constraint["rsc"] ?? "") may run with a read-only standby of \(database). "
+                + "To let an application follow the primary, use instead: \(programName) protect NAME --needs \(database)"
+        }
     }
 }
 

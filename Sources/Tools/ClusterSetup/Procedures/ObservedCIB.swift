@@ -10,14 +10,16 @@ internal import XMLTree
 /// A CIB from Lockstep or Pacemaker, with what the scheduler concludes from it.
 struct ObservedCIB {
     let document: CIBDocument
+    let clocks: HistoryClocks
     let status: ClusterStatus
     private let input: SchedulerInput
 
-    init(_ document: CIBDocument, at now: WallTime) {
-        self.document = document
+    init(_ document: CIBDocument, at now: WallTime, clocks: HistoryClocks = HistoryClocks([:])) {
+        (self.document, self.clocks) = (document, clocks)
         var input = SchedulerInput(
             cib: NormalizedConfiguration(document).snapshot(of: document), now: now, options: SchedulerOptions())
         input.utcOffset = TimeText.local.offset(now.seconds)
+        clocks.align(&input.cib)
         self.input = input
         status = readClusterStatus(input)
     }

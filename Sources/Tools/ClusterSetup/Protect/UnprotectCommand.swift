@@ -41,6 +41,7 @@ package struct UnprotectProcedure: SetupProcedure {
     private let lastNode: String?
     private let needs: [String]
 
+    /// Checks that the application can be removed, without changing anything. `name` is its ID or its unit.
     package init(_ name: String, _ session: Session) throws {
         _ = try requireWorkingCluster(for: "removing an application", session)
         let (draft, status, program) = (try session.currentDraft(), try session.status(), session.programName)

@@ -37,7 +37,10 @@ struct UpgradingCluster {
         guard let activity = try connection.activity() else {
             throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
         }
-        return UpgradeHealth(cib: read(try connection.document()), activity: activity)
+        let clocks = HistoryClocks(activity.clockDifferences)
+        return UpgradeHealth(
+            cib: ObservedCIB(try connection.document(), at: session.facilities.now(), clocks: clocks),
+            activity: activity)
     }
 
     /// Checks whether the daemon on a node can be restarted.

@@ -1,6 +1,5 @@
 import CIB
 import CIBReading
-import ClusterSession
 import ClusterTypes
 import CommandLineSupport
 import ConfigurationLanguage
@@ -8,6 +7,7 @@ import Testing
 import XMLTree
 
 @testable import Applications
+@testable import ClusterSession
 @testable import ClusterSetup
 
 private let storage = ["primitive fs ocf:heartbeat:Filesystem params device=/dev/a directory=/srv fstype=ext4"]
@@ -111,6 +111,11 @@ extension ConfigurationDraft {
         let address = try draft.shared("db-vip")
         try draft.protect("b") { $0.addresses = [address] }
         #expect(draft.catalog.primitive("b")?.meta["critical"] == "false")
+    }
+
+    @Test func colocationThatAStandbySatisfiesIsWarnedOf() throws {
+        let draft = try configuration(database + storage + ["colocation wrong inf: fs db"])
+        #expect(draft.databaseColocationWarnings(programName: "crm").map { $0.prefix(6) } == ["wrong:"])
     }
 
     @Test func severalNeedsAreKeptTogetherUntilTheApplicationIsGone() throws {
