@@ -275,7 +275,7 @@ def test_containers_are_adopted_created_and_recovered(pair):
     host.sh("podman kill wiki")
     eventually(lambda: process(host, "wiki") not in (before, "0", "") and answer(pair) == host.name, "a new container")
     assert "listening" in words(other, "crm resource log wiki") and pair.fenced() == []
-    other.sh("sed -i s/overlay/unknown/ /etc/containers/storage.conf")
+    other.sh("echo invalid >/etc/containers/storage.conf")
     assert f"{other.name}: podman cannot tell" in words(host, "crm protect wiki", status=1)
 
 

@@ -24,7 +24,8 @@ struct ContainerInspection {
     /// Returns why a container could not be inspected, or `nil` if it or podman does not exist.
     static func failure(toInspect name: String) -> String? {
         let answer = systemCommand("podman", ["container", "exists", "--", name])
-        guard answer?.status != 1, findProgram("podman") != nil else { return nil }
+        // Podman also exits with status 1 if it cannot read its configuration.
+        guard findProgram("podman") != nil, answer?.status != 1 || podman("ps", "--quiet") == nil else { return nil }
         return "podman cannot tell about the container \(name)\(answer?.lines.last.map { " (\($0))" } ?? ""). "
             + "To see why, run there: podman container inspect \(name)"
     }

@@ -18,13 +18,14 @@ function showVerdict() {
     const isExplained = status.obstacles?.some((warning) => warning.endsWith("cluster network"));
     const down = isExplained ? [] : (known.messaging?.nodes ?? []).flatMap((node) => node.member ? node.links.filter((link) => !link.connected).map((link) => [node, link]) : []);
     lines = [
-      ...(status.obstacles ?? []).filter((warning) => !isDown(subjectOf(warning))),
       ...(status.quorate ? [] : ["This partition does not have quorum, so no-quorum-policy applies to its resources"]),
       ...status.nodes.filter((node) => node.state === "unclean").map((node) => `${node.name} is unclean and must be fenced before its resources can be recovered`),
       ...status.nodes.filter((node) => node.state === "offline").map((node) => `${node.name} is offline`),
       ...describeFailures(status.failures.filter((failure) => !isDown(failedID(failure)))),
       ...down.map(([node, link]) => `Link ${link.number} to ${node.name} is down`),
       ...(status.maintenance ? ["The cluster is in maintenance mode: resources are not monitored, started or moved"] : []),
+      // These come last, because many are standing advice, which must not hide what has just happened.
+      ...(status.obstacles ?? []).filter((warning) => !isDown(subjectOf(warning))),
     ];
     const running = new Set(all.filter((resource) => resource.nodes.length && !isDevice(resource)).map((resource) => resource.id)).size;
     if (lines.length) [look, title] = ["warn", "The cluster needs attention"];
