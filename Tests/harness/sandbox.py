@@ -29,7 +29,9 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None):
     With `tmp`, the sandbox stands in for a whole host: that directory is its /tmp, and it also has its own /dev/shm, cgroups and loopback.
     """
     group = tmp and tempfile.mkdtemp(prefix="lockstep-test.", dir=cgroup.systemd_hierarchy())
-    host_network, resolver = os.open("/proc/self/ns/net", os.O_RDONLY), read_file("/etc/resolv.conf")
+    # This may be within another sandbox.
+    host_network = os.open(HOST_NETWORK if os.path.exists(HOST_NETWORK) else "/proc/self/ns/net", os.O_RDONLY)
+    resolver = read_file("/etc/resolv.conf")
 
     def begin():
         os.setsid()

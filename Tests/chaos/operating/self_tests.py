@@ -63,12 +63,13 @@ def no_recovery(installation):
     return "mail is on no node"
 
 
-def _by_hand(installation, name, *actions, duration=None):
+def _by_hand(installation, name, *actions, pause=0, duration=None):
     """Calls the agent where the service is running."""
     duration = duration or processes.DURATIONS.get(name, 100)
     host = next(host for host in installation.hosts if name in installation.truth.active_on(host.name))
     for action in actions:
         host.run("sh", "-c", f"OCF_RESOURCE_INSTANCE={name} OCF_RESKEY_duration={duration} {layer.AGENT} {action}")
+        time.sleep(pause * (action == "stop"))
 
 
 def _unwatched(installation, is_on=True):
@@ -101,10 +102,11 @@ def unreported_outage(installation):
 
 
 def understated_outage(installation):
+    """The cluster sees only the second of two outages."""
     def act():
-        _by_hand(installation, "address", "stop")
-        time.sleep(10)
+        _by_hand(installation, "address", "stop", "start", pause=10)
         _unwatched(installation, is_on=False)
+        installation.hosts[0].run("lockstep", "resource", "restart", "address")
 
     _unwatched(installation)
     _drill(installation, act)

@@ -135,7 +135,7 @@ package struct ApplicationCatalog {
         primitive(id).flatMap { $0.isCloned ? nil : $0.ancestors.first?.id } ?? "g-\(id)"
     }
 
-    /// Describes a primitive as an application, whoever has configured it. Returns `nil` if its agent rules that out.
+    /// Describes a primitive as an application, even one configured by hand. Returns `nil` if its agent rules that out.
     package func application(_ id: String) -> Application? {
         guard let primitive = primitive(id), primitive.ancestors.last?.name != "bundle",
             let agent = AgentReference(of: primitive.element),
