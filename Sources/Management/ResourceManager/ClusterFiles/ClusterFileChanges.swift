@@ -70,6 +70,17 @@ struct ClusterFileChanges: Sendable {
     /// effects that make the change on this node, or only test it if the request is a dry run.
     mutating func delivered(_ order: ClusterFileRequest, in cluster: ClusterView) -> [ComponentEffect] {
         if order == vote?.order { vote?.delivered(to: cluster.members.map(\.node)) }
+        // The node may have joined since the proposal, and would continue as a cluster of its own. All members see that
+        // alike, but one with release 1.0.0 would carry out the final request anyway.
+        if case .remove(let node) = order.change.step, cluster.isMember(node.id),
+            order.isDryRun || cluster.protocolVersion >= 4
+        {
+            return [
+                .send(
+                    .changedFiles(
+                        order, refusal: "node \(node.name) has just joined: it must be stopped before it is removed"))
+            ]
+        }
         guard case .add(let node, _) = order.change.step, !order.isDryRun else {
             return [.emit(.changeFiles(order))]
         }
