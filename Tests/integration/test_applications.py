@@ -275,8 +275,13 @@ def test_containers_are_adopted_created_and_recovered(pair):
     host.sh("podman kill wiki")
     eventually(lambda: process(host, "wiki") not in (before, "0", "") and answer(pair) == host.name, "a new container")
     assert "listening" in words(other, "crm resource log wiki") and pair.fenced() == []
+
+    host.sh("podman commit --change 'VOLUME /new' notes localhost/wiki")
+    assert "-v wiki-new:/new" in words(other, "crm protect wiki", status=1)
+    host.sh("crm resource restart wiki")
+    assert "/new" not in host.sh("podman container inspect --format={{.Mounts}} wiki")
     other.sh("echo invalid >/etc/containers/storage.conf")
-    assert f"{other.name}: podman cannot tell" in words(host, "crm protect wiki", status=1)
+    assert f"{other.name}: cannot inspect wiki" in words(host, "crm protect wiki", status=1)
 
 
 def test_stateless_services_run_on_all_nodes_and_only_their_addresses_move(pair):

@@ -29,6 +29,12 @@ struct AddressInspection {
     private func fact(_ parameters: [String: String]) -> (NodeFinding.Kind, String)? {
         guard let address = try? VirtualAddress(parameters: parameters) else { return nil }
         let (text, all) = (address.address, InterfaceAddress.ofLocalHost().filter { !managed.contains($0.address) })
+        if text.hasPrefix("fe80:") {
+            return (.obstacle, "\(text) is a link-local address. Choose one in the clients' network")
+        }
+        if text.hasSuffix("::") {
+            return (.obstacle, "\(text) is the anycast address of the network's routers. Choose another")
+        }
         if let owner = linkOwners[text] { return (.ownAddress, "\(text) is \(owner)'s own address") }
         if let entry = all.first(where: { $0.address == text && $0.link != "lo" }) {
             // The kernel appends a new IPv4 address to the list, and prepends a new IPv6 address.

@@ -2,9 +2,18 @@ internal import CIBReading
 internal import JSONText
 internal import SystemAccess
 
-/// Returns the lines that podman prints, or `nil` if it fails. They include its warnings.
-private func podman(_ arguments: String...) -> [String]? {
-    systemCommand("podman", arguments).flatMap { $0.status == 0 ? $0.lines : nil }
+/// Returns what a podman command prints about a container, image or volume, or `nil` if that or podman does not exist.
+private func podman(_ kind: String, _ command: String..., of name: String) throws(InspectionFailure) -> [String]? {
+    guard findProgram("podman") != nil else { return nil }
+    let answer = systemCommand("podman", [kind] + command + ["--", name])
+    if answer?.status == 0 { return answer?.lines }
+    // Podman also exits with status 1 if it cannot read its configuration.
+    if systemCommand("podman", [kind, "exists", "--", name])?.status == 1,
+        systemCommand("podman", ["ps", "--quiet"])?.status == 0
+    {
+        return nil
+    }
+    throw InspectionFailure(command: "podman \(kind) \(command[0]) \(name)", cause: answer?.lines.last)
 }
 
 /// A container of root's podman.
@@ -12,22 +21,14 @@ struct ContainerInspection {
     let name: String
     private let json: JSON
 
-    /// Returns `nil` if there is no such container, or after a `failure`.
-    init?(_ name: String) {
-        guard let lines = podman("container", "inspect", "--", name)?.drop(while: { $0 != "[" }),
-            let end = lines.firstIndex(of: "]"),
+    /// Returns `nil` if there is no such container.
+    init?(_ name: String) throws(InspectionFailure) {
+        // Podman's warnings may surround the answer.
+        guard let lines = try podman("container", "inspect", of: name)?.drop(while: { $0 != "[" }) else { return nil }
+        guard let end = lines.firstIndex(of: "]"),
             let json = (try? JSON(parsing: lines[...end].joined().utf8))?.array?.first
-        else { return nil }
+        else { throw InspectionFailure(command: "podman container inspect \(name)", cause: "invalid JSON") }
         (self.name, self.json) = (name, json)
-    }
-
-    /// Returns why a container could not be inspected, or `nil` if it or podman does not exist.
-    static func failure(toInspect name: String) -> String? {
-        let answer = systemCommand("podman", ["container", "exists", "--", name])
-        // Podman also exits with status 1 if it cannot read its configuration.
-        guard findProgram("podman") != nil, answer?.status != 1 || podman("ps", "--quiet") == nil else { return nil }
-        return "podman cannot tell about the container \(name)\(answer?.lines.last.map { " (\($0))" } ?? ""). "
-            + "To see why, run there: podman container inspect \(name)"
     }
 
     var isRunning: Bool { json["State"]?["Running"] == .bool(true) }
@@ -43,7 +44,7 @@ struct ContainerInspection {
             "podman restarts the container \(name) by itself, so it could run on two nodes. Create it again without --restart"
     }
 
-    private var mounts: [ContainerMount] {
+    var mounts: [ContainerMount] {
         (json["Mounts"]?.array ?? []).map {
             ContainerMount(
                 source: ($0["Name"] ?? $0["Source"])?.string, target: $0["Destination"]?.string ?? "",
@@ -51,14 +52,14 @@ struct ContainerInspection {
         }
     }
 
-    func addData(to search: inout DataSearch) {
-        for mount in mounts { mount.add(to: &search) }
-        for path in ownFiles { search.add(DataSearch.Place(name: "\(path) inside the container", path: "/")) }
+    func addData(to search: inout DataSearch) throws(InspectionFailure) {
+        for mount in mounts { try mount.add(to: &search) }
+        for path in try ownFiles() { search.add(DataSearch.Place(name: "\(path) inside the container", path: "/")) }
     }
 
-    /// The files that the container has created outside its volumes.
-    var ownFiles: [String] {
-        let lines = podman("container", "diff", "--", name) ?? []
+    /// Returns the files that the container has created outside its volumes.
+    func ownFiles() throws(InspectionFailure) -> [String] {
+        let lines = try podman("container", "diff", of: name) ?? []
         let added = lines.filter { $0.hasPrefix("A /") }.map { String($0.dropFirst(2)) }
         let (parents, others) = (Set(added.map(parentDirectory)), mounts.map(\.target) + ["/etc"])
         return added.sorted().filter { path in
@@ -74,15 +75,15 @@ struct ImageInspection {
     private let name: String
     private let options: [Substring]
 
-    init(_ image: String, container name: String, options: String) {
+    init(_ image: String, container name: String, options: String) throws(InspectionFailure) {
         let format = "--format={{range $path, $_ := .Config.Volumes}}{{println $path}}{{end}}"
-        let declared = (podman("image", "inspect", format, "--", image) ?? []).filter { $0.hasPrefix("/") }
+        let declared = (try podman("image", "inspect", format, of: image) ?? []).filter { $0.hasPrefix("/") }
         mounts = ContainerMount.all(in: options, imageVolumes: declared)
         (self.name, self.options) = (name, options.split { $0 == " " || $0 == "=" })
     }
 
     /// Returns what a stop would delete, and what else rules the container out, with the remedies.
-    func obstacles(policy: DataPolicy) -> [String] {
+    func obstacles(policy: DataPolicy) throws(InspectionFailure) -> [String] {
         var found = mounts.compactMap { $0.obstacle(application: name) }
         if options.contains("--restart") {
             found.append("only the cluster may restart the container. Remove --restart from --run-options")
@@ -90,10 +91,19 @@ struct ImageInspection {
         if options.contains("--volumes-from") {
             found.append("--volumes-from hides where the data is. Name each volume with -v")
         }
-        let container = ContainerInspection(name)
-        if container == nil, let failure = ContainerInspection.failure(toInspect: name) { return [failure] }
+        if zip(options, options.dropFirst()).contains(where: {
+            $0 == "--image-volume" && ["bind", "anonymous"].contains($1)
+        }) {
+            found.append("each stop would delete the image's volumes. Remove --image-volume from --run-options")
+        }
+        let container = try ContainerInspection(name)
+        for mount in container?.mounts ?? [] where mount.hasGeneratedName {
+            found.append(
+                "the next stop deletes the container's anonymous volume at \(mount.target). Copy its data to a named volume, and stop the resource first"
+            )
+        }
         let remedy = "Give it a volume in --run-options, or accept that with --data disposable"
-        if policy != .disposable, let files = container?.ownFiles, !files.isEmpty {
+        if policy != .disposable, let files = try container?.ownFiles(), !files.isEmpty {
             found.append(
                 "each stop deletes the container, and with it \(dataSummary(files)). Move that out of the container. \(remedy)"
             )
@@ -113,6 +123,9 @@ struct ContainerMount: Equatable {
     var target: String
     /// Whether it is writable, and not in memory.
     var keepsData = true
+
+    /// Whether it is an anonymous volume of a container that exists.
+    var hasGeneratedName: Bool { source.map { $0.count == 64 && $0.allSatisfy(\.isHexDigit) } == true }
 
     /// Returns what `podman run` would mount.
     static func all(in options: String, imageVolumes: [String]) -> [ContainerMount] {
@@ -153,17 +166,18 @@ struct ContainerMount: Equatable {
     func obstacle(application: String) -> String? {
         guard source == nil, keepsData else { return nil }
         let name = "\(application)-\(target.split(separator: "/").last ?? "data")"
-        return "\(target) is in an anonymous volume, which each stop of the container would delete. "
+        return "\(target) is an anonymous volume, so each stop of the container would delete its data. "
             + "Name the volume in --run-options: -v \(name):\(target)"
     }
 
-    func add(to search: inout DataSearch) {
+    func add(to search: inout DataSearch) throws(InspectionFailure) {
         guard keepsData, let source, !DataSearch.isTransient(target) else { return }
         if source.hasPrefix("/") { return search.add(declared: source) }
-        let answer = podman("volume", "inspect", "--format={{.Driver}} {{len .Options}} {{.Mountpoint}}", "--", source)
+        let answer = try podman(
+            "volume", "inspect", "--format={{.Driver}} {{len .Options}} {{.Mountpoint}}", of: source)
         let fields = answer?.last?.split(separator: " ", maxSplits: 2) ?? ["local", "0", "/"]
         // With a driver or options, it can be anywhere.
         let path = fields.starts(with: ["local", "0"]) ? fields.last.map(String.init) : nil
-        search.add(DataSearch.Place(name: "the volume \(source.count == 64 ? "at \(target)" : source)", path: path))
+        search.add(DataSearch.Place(name: "the volume \(hasGeneratedName ? "at \(target)" : source)", path: path))
     }
 }

@@ -39,6 +39,9 @@ struct DataSearch {
         paths = Set(earlier.filter { path in fileExists(path) && !configuration.contains { isPath(path, within: $0) } })
     }
 
+    /// Whether there were too many files to look at all of them.
+    var isExhausted: Bool { budget <= 0 }
+
     /// What was found, without what lies within another place.
     var places: [Place] {
         var outer: [String] = []
@@ -107,7 +110,7 @@ struct DataSearch {
                 let names = Directory.names(in: path, followingLink: false).filter {
                     $0 == ".local" || !$0.hasPrefix(".") && !["node_modules", "venv", "vendor"].contains($0)
                 }
-                pending += names.prefix(1000).map { ("\(path)/\($0)", depth + 1) }
+                pending += names.prefix(max(0, budget - pending.count)).map { ("\(path)/\($0)", depth + 1) }
             } else if let file, let start, file.st_mode & (S_IFMT | S_IXUSR) == S_IFREG,
                 Duration(file.st_mtim) >= start,
                 !Self.sourceEndings.contains(where: path.hasSuffix),
@@ -118,7 +121,7 @@ struct DataSearch {
         }
     }
 
-    /// Returns whether a place is, or contains, a file that is not empty.
+    /// Returns whether a place is, or contains, a file that is not empty. In doubt, it does.
     mutating func hasFiles(in place: Place) -> Bool {
         var pending = [place.path].compactMap { $0 == "/" ? nil : $0 }
         while let path = pending.popLast() {
@@ -126,7 +129,7 @@ struct DataSearch {
             if file.st_mode & S_IFMT == S_IFREG, file.st_size > 0 { return true }
             pending += Directory.names(in: path, followingLink: false).prefix(100).map { "\(path)/\($0)" }
         }
-        return false
+        return isExhausted
     }
 
     private mutating func status(of path: String) -> stat? {

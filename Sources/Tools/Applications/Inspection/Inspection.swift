@@ -15,6 +15,17 @@ extension NodeFinding.Kind {
     package static let requiresUnit = Self(rawValue: "requires_unit")
 }
 
+/// A question about an application that got no answer. That is an obstacle, and never means that there is no data.
+struct InspectionFailure: Error {
+    let command: String
+    let cause: String?
+
+    func finding(about id: String) -> NodeFinding {
+        let detail = "cannot inspect \(id)\(cause.map { " (\($0))" } ?? ""). To see why, run there: \(command)"
+        return NodeFinding(subject: id, kind: .obstacle, detail: printable(detail))
+    }
+}
+
 /// Examines applications on this node, without touching them: before `crm protect` configures one, and afterwards
 /// with each readiness check.
 final class Inspection {
@@ -68,10 +79,16 @@ final class Inspection {
         let isOpen = [.undecided, .shared].contains(application.dataPolicy)
         var search = DataSearch(earlier: foundData[id], configuration: application.files)
         // Podman would create its storage, which may belong on a file system that is not mounted here.
-        var found =
-            isActive || application.workload.unit != nil
-            ? examine(application, &search, addsData: isActive && isOpen) : []
-        if isOpen { found += search.places.flatMap { storage.findings(about: $0, of: application) } }
+        var found: [NodeFinding] = []
+        if isActive || application.workload.unit != nil {
+            do {
+                found = try examine(application, &search, addsData: isActive && (isOpen || storage.hasManagedMounts))
+            } catch { found = [error.finding(about: id)] }
+        }
+        // Whatever was decided about local data, the rest must stay tied to its file system.
+        found += search.places.flatMap { storage.findings(about: $0, of: application) }.filter {
+            isOpen || $0.kind == .obstacle
+        }
         foundData[id] = found.filter { $0.kind == .localData }.map(\.detail)
         var edits = catalog.lateAddresses(of: application).map {
             "it starts before its address \($0), so it cannot bind to it"
@@ -87,7 +104,10 @@ final class Inspection {
 
     private func findings(aboutProposed application: Application) -> [NodeFinding] {
         var search = DataSearch(earlier: foundData[application.id], configuration: application.files)
-        var found = examine(application, &search, addsData: true) + state(of: application)
+        var found: [NodeFinding]
+        do { found = try examine(application, &search, addsData: true) + state(of: application) } catch {
+            return [error.finding(about: application.id)]
+        }
         for place in search.places {
             let verdict = storage.findings(about: place, of: application)
             let isFilled = verdict.contains { $0.kind == .localData } && search.hasFiles(in: place)
@@ -97,14 +117,18 @@ final class Inspection {
     }
 
     /// Returns the obstacles and dependencies of an application.
-    private func examine(_ application: Application, _ search: inout DataSearch, addsData: Bool) -> [NodeFinding] {
+    private func examine(_ application: Application, _ search: inout DataSearch, addsData: Bool)
+        throws(InspectionFailure) -> [NodeFinding]
+    {
         var (found, obstacles) = ([NodeFinding](), [String]())
         for path in application.dataPaths where addsData { search.add(declared: path) }
         switch application.workload {
         case .unit(let name):
-            guard let unit = UnitInspection(name) else { break }
+            // The readiness check reports that.
+            guard isUnderSystemd else { break }
+            let unit = try UnitInspection(name)
             obstacles = unit.obstacle(hasCheck: application.check != nil).map { [$0] } ?? []
-            let required = unit.requirements { catalog.resource(ofUnit: $0) != nil }
+            let required = try unit.requirements { catalog.resource(ofUnit: $0) != nil }
             found = dependencies(of: application, requiring: required.managed, startedBy: unit.starters)
             let hasDatabase = catalog.primitives.contains { AgentReference(of: $0.element) == .postgreSQL }
             let others = required.others.filter { !hasDatabase || !$0.name.hasPrefix("postgresql") }
@@ -125,16 +149,18 @@ final class Inspection {
             search.add(workplaces: DataSearch.paths(in: line) + [directory].compactMap(\.self))
             search.add(processes: ProcessLedger(labels: labels).census(of: application.id, in: processes).launched)
         case .container(let name, _):
-            guard let container = ContainerInspection(name) else {
-                obstacles = ContainerInspection.failure(toInspect: name).map { [$0] } ?? []
-                break
-            }
+            guard let container = try ContainerInspection(name) else { break }
             obstacles = container.obstacle.map { [$0] } ?? []
-            if addsData { container.addData(to: &search) }
+            if addsData { try container.addData(to: &search) }
         case .image(let image, let name, let options):
-            let inspection = ImageInspection(image, container: name ?? application.id, options: options ?? "")
-            obstacles = inspection.obstacles(policy: application.dataPolicy)
-            for mount in inspection.mounts where addsData { mount.add(to: &search) }
+            let inspection = try ImageInspection(image, container: name ?? application.id, options: options ?? "")
+            obstacles = try inspection.obstacles(policy: application.dataPolicy)
+            for mount in inspection.mounts where addsData { try mount.add(to: &search) }
+        }
+        if search.isExhausted, application.dataPaths.isEmpty {
+            search.add(
+                DataSearch.Place(
+                    name: "directories that are too large to search (name its data with --data-path)", path: nil))
         }
         return found + obstacles.map { NodeFinding(subject: application.id, kind: .obstacle, detail: printable($0)) }
     }
@@ -172,12 +198,17 @@ final class Inspection {
     }
 
     /// Returns whether an application is running, and what else matters only for taking it over.
-    private func state(of application: Application) -> [NodeFinding] {
+    private func state(of application: Application) throws(InspectionFailure) -> [NodeFinding] {
         var facts: [NodeFinding.Kind: String] = node.active.contains(application.id) ? [.running: ""] : [:]
         let isNew = !node.committed.primitives().contains { $0.id == application.id }
         switch application.workload {
         case .unit(let unit):
-            guard let condition = session.agents.unit(of: application.workload.agent)?.condition else { break }
+            guard let condition = session.agents.unit(of: application.workload.agent)?.condition else {
+                if isUnderSystemd, properties("LoadState", ofUnit: unit)?["LoadState"] ?? "loaded" == "loaded" {
+                    throw InspectionFailure(command: "systemctl status \(unit)", cause: nil)
+                }
+                break
+            }
             if condition.isActive { facts[.running] = "" }
             if condition.problem == .enabled { facts[.unitEnabled] = unit }
             if condition.problem == .generatedForBoot {
@@ -185,9 +216,9 @@ final class Inspection {
                     "\(unit) is generated from a file that also starts it at boot. Remove the [Install] section "
                     + "of that file, or, for an init script, disable the unit. To find it, run there: systemctl cat \(unit)"
             }
-        case .container(let name, _): if ContainerInspection(name)?.isRunning == true { facts[.running] = "" }
+        case .container(let name, _): if try ContainerInspection(name)?.isRunning == true { facts[.running] = "" }
         case .image(_, let name, _):
-            guard isNew, let name = ContainerInspection(name ?? application.id)?.name else { break }
+            guard isNew, let name = try ContainerInspection(name ?? application.id)?.name else { break }
             facts[.obstacle] =
                 "a container named \(name) exists already. To protect it, use --container instead of --image"
         case .command(let line, _, _):

@@ -24,6 +24,8 @@ struct Storage {
         }
     }
 
+    var hasManagedMounts: Bool { !managed.isEmpty }
+
     func findings(about place: DataSearch.Place, of application: Application) -> [NodeFinding] {
         func finding(_ kind: NodeFinding.Kind, _ detail: String) -> [NodeFinding] {
             [NodeFinding(subject: application.id, kind: kind, detail: printable(detail))]

@@ -17,10 +17,11 @@ struct UnitInspection {
     let name: String
     private let values: [String: String]
 
-    /// Returns `nil` if systemd does not answer.
-    init?(_ name: String) {
+    init(_ name: String) throws(InspectionFailure) {
         let names = Self.starterProperties + Self.dependencyProperties + Self.otherProperties
-        guard let values = properties(names.joined(separator: ","), ofUnit: name) else { return nil }
+        guard let values = properties(names.joined(separator: ","), ofUnit: name) else {
+            throw InspectionFailure(command: "systemctl show \(name)", cause: nil)
+        }
         (self.name, self.values) = (name, values)
     }
 
@@ -45,21 +46,23 @@ struct UnitInspection {
     /// The units that start this one. Targets are left out, because they are what enabling a unit attaches it to.
     var starters: [String] { words(Self.starterProperties).filter { !$0.hasSuffix(".target") } }
 
-    /// Returns whether a unit is active, or will be after a boot.
+    /// Returns whether a unit is active, or will be after a boot. In doubt, it may.
     static func mayRun(_ unit: String) -> Bool {
         let state = properties("ActiveState,UnitFileState", ofUnit: unit)
-        return state?["ActiveState"] == "active" || state?["UnitFileState"] == "enabled"
+        return state == nil || state?["ActiveState"] == "active" || state?["UnitFileState"] == "enabled"
     }
 
     /// Returns the cluster's units that this one depends on, and the other services that it does.
-    func requirements(isManaged: (_ unit: String) -> Bool) -> (managed: [String], others: [UnitInspection]) {
+    func requirements(isManaged: (_ unit: String) -> Bool) throws(InspectionFailure) -> (
+        managed: [String], others: [UnitInspection]
+    ) {
         var (managed, read, seen, next) = ([String](), [self], Set([name]), 0)
         while next < read.count {
             for other in read[next].words(Self.dependencyProperties) where seen.insert(other).inserted {
                 if isManaged(other) {
                     managed.append(other)
                 } else if other.hasSuffix(".service"), !isSystemUnit(other),
-                    read.count < Self.dependencyLimit, let unit = UnitInspection(other),
+                    read.count < Self.dependencyLimit, case let unit = try UnitInspection(other),
                     unit.values["FragmentPath"] != nil
                 {
                     read.append(unit)

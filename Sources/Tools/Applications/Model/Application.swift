@@ -61,7 +61,7 @@ package struct Application: Equatable {
         switch dataPolicy {
         case .undecided: nil
         case .shared: "The data of \(id) is on shared storage, which the cluster neither mounts nor checks."
-        case .disposable: "The local data of \(id) is disposable: on another node, it has other data or none."
+        case .disposable: "The local data of \(id) is disposable: after a move, it starts with whatever that node has."
         case .local: home.map { "\(id) stays on \($0) with its data, and is down whenever \($0) is." }
         }
     }

@@ -12,6 +12,9 @@ package enum Workload: Equatable {
     /// `name` is `nil`.
     case image(String, name: String?, options: String?)
 
+    /// The agent deletes anonymous volumes at each stop. With this option there are none, even if the image is replaced.
+    private static let noImageVolumes = "--image-volume=ignore"
+
     /// Returns `nil` for any other agent, or if a required parameter is missing.
     init?(_ agent: AgentReference, _ parameters: [String: String]) {
         if agent.standard == .systemd {
@@ -22,7 +25,8 @@ package enum Workload: Equatable {
             if TextValue.isTrue(parameters["reuse"]), let name = parameters["name"] {
                 self = .container(name: name, image: image)
             } else {
-                self = .image(image, name: parameters["name"], options: parameters["run_opts"])
+                let options = (parameters["run_opts"] ?? "").trimmingPrefix(Self.noImageVolumes).drop { $0 == " " }
+                self = .image(image, name: parameters["name"], options: options.isEmpty ? nil : String(options))
             }
         } else {
             return nil
@@ -44,7 +48,8 @@ package enum Workload: Equatable {
         case .unit: [:]
         case .command(let line, let user, let directory): ["command": line, "user": user, "directory": directory]
         case .container(let name, let image): ["name": name, "image": image, "reuse": "true"]
-        case .image(let image, let name, let options): ["image": image, "run_opts": options, "name": name]
+        case .image(let image, let name, let options):
+            ["image": image, "run_opts": Self.noImageVolumes + (options.map { " " + $0 } ?? ""), "name": name]
         }
     }
 

@@ -18,7 +18,10 @@ package struct NodeInspection {
     {
         let task = NodeTask(.inspect, ids, input: draft.configuration.compact())
         for node in nodes {
-            do { findings[node] = NodeFinding.list(parsing: try session.connection().ask(node, task)) ?? [] } catch {
+            do throws(CommandFailure) {
+                findings[node] = NodeFinding.list(parsing: try session.connection().ask(node, task))
+                if findings[node] == nil { throw CommandFailure(.dataError, "its answer is invalid") }
+            } catch {
                 throw CommandFailure(
                     error.code, "cannot check \(node): \(error.message)", advice: "Nothing was changed.")
             }
@@ -85,8 +88,12 @@ extension Session {
             return once("the new address may be in use: \(error.message)", console.warning)
         }
         // Another address may be meant for only some nodes, or for an interface that a resource creates.
+        let new = addresses(draft.configuration).mapValues { $0.first { $0.name == "ip" }?.value.lowercased() }
         let problems = changed.sorted().flatMap { id in
-            inspection.conflict(overAddressOf: id, adopts: options.forces).map { [$0] }
+            if let twin = new.first(where: { $0.key != id && $0.value == new[id] }) {
+                return ["the resource \(twin.key) already has the address \(twin.value ?? ""). Choose another"]
+            }
+            return inspection.conflict(overAddressOf: id, adopts: options.forces).map { [$0] }
                 ?? (isOfApplication(id) ? inspection.obstacles(toAddress: id) : [])
         }
         guard problems.isEmpty || options.forces else {

@@ -14,7 +14,7 @@ extension ConfigurationDraft {
     mutating func write(_ application: Application) throws(CommandFailure) {
         let (id, old) = (application.id, catalog.application(application.id))
         if old == nil { try create(application) }
-        if let old, old.workload != application.workload {
+        if let old, old.workload != application.workload || application.workload.identity.kind == "image" {
             try set(application.workload.parameters, in: "instance_attributes", of: id)
         }
         func text(_ paths: [String]) -> String? { paths.isEmpty ? nil : paths.joined(separator: " ") }
@@ -142,9 +142,17 @@ extension ConfigurationDraft {
                 continue
             }
             sharers[0].addresses[index].isShared = false
-            removeConstraints { $0.constrainedResources.contains(name) }
-            if resource(group)?.children("primitive").count == 1 {
-                removeConstraints { $0.constrainedResources.contains(group) }
+            let ties = sharers.flatMap { [$0.id, outermost($0.id)] }
+            let isLast = resource(group)?.children("primitive").count == 1
+            for constraint in configuration.child("constraints")?.children ?? []
+            where constraint.constrainedResources.contains(where: { $0 == name || isLast && $0 == group }) {
+                // Those of the sharers are written again below.
+                if !constraint.constrainedResources.contains(where: ties.contains) {
+                    notes.append("deleted the constraint \(constraint.id ?? "")")
+                }
+                removeConstraints { $0 == constraint }
+            }
+            if isLast {
                 _ = try delete(group)
             } else {
                 try removeMember(name, fromGroup: group)

@@ -78,8 +78,10 @@ struct ProtectPlanner {
         }
         if application.dataPolicy == .local {
             if application.isOnAllNodes { throw CommandFailure.usage("protect: --data local rules out --all-nodes") }
-            // A command cannot be started by hand first, so there the choice is made by typing this on the right node.
-            let isDoubtful = !holders.contains(home) || known == nil && application.workload.unit != nil
+            // A command or image cannot be started by hand first, so there the choice is made by typing this on the right node.
+            let isDoubtful =
+                !holders.contains(home)
+                || known == nil && ["unit", "container"].contains(application.workload.identity.kind)
             if application.home == nil, !holders.isEmpty, isDoubtful {
                 try refuse([
                     "\(id) has data on \(list(holders, last: "and")), but is not running there. "
@@ -183,8 +185,8 @@ struct ProtectPlanner {
                 "Start \(id) after \(need.id), which returns to \(application.home ?? "") whenever it can."
             case .companion: "Start \(id) after \(need.id), and move them together."
             case .clone: "Start \(id) only where \(need.id) is running."
-            case .primary: "Let \(id) follow the primary of \(need.id), and never move that."
-            case .addressOfPrimary: "Let \(id) follow \(need.id), and never move that."
+            case .primary: "Let \(id) follow the primary of \(need.id), which never moves because of \(id)."
+            case .addressOfPrimary: "Let \(id) follow \(need.id), which never moves because of \(id)."
             case .remote: "Start \(id) after \(need.id), on any node."
             }
         }

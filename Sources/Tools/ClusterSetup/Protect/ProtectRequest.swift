@@ -187,7 +187,10 @@ struct ProtectRequest {
             var address =
                 (old + others).first(where: isMeant) ?? .init(ip: ip, interface: old.first { !$0.isShared }?.interface)
             if address.id != nil, !old.contains(where: isMeant) { address.isShared = true }
-            if !address.isShared { address.prefix = prefix ?? address.prefix }
+            if address.isShared, let prefix, prefix != address.prefix {
+                throw .usage("protect: \(ip) belongs to the resource \(address.id ?? ""), so leave out /\(prefix)")
+            }
+            address.prefix = prefix ?? address.prefix
             wanted.addresses.append(address)
         }
         for (index, address) in wanted.addresses.enumerated() where !address.isShared {

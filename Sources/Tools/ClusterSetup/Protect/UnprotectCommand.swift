@@ -17,8 +17,9 @@ package let unprotectCommand = Command(
     "unprotect", "Remove a protected application from the cluster", usage: ["NAME"],
     details: """
         Stops the application and its addresses, and deletes their resources and constraints. A unit that was running is
-        then enabled and started in systemd on the same nodes, so it is down for the length of one restart. No data is
-        deleted. Other resources keep running, and so does an address that they use.
+        then enabled and started in systemd on the same nodes, so it is down for the length of one restart. Its files and
+        volumes are kept, but a container that was created from an --image is deleted, as at every stop. Other resources
+        keep running, and so does an address that they use.
         A PostgreSQL database is handed back to systemd on the node of its primary.
         """, words: [.resource]
 ) { session, arguments in

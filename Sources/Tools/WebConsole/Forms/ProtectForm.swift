@@ -160,7 +160,8 @@ struct ProtectForm {
             "data": existing.dataPolicy == .undecided ? nil : existing.dataPolicy.rawValue,
             "data-path": existing.dataPaths.joined(separator: " "), "needs": existing.needs.joined(separator: " "),
         ]
-        for (name, value) in existing.workload.parameters { values[name == "run_opts" ? "run-options" : name] = value }
+        for (name, value) in existing.workload.parameters where name != "run_opts" { values[name] = value }
+        if case .image(_, _, let options) = existing.workload { values["run-options"] = options }
         return emptySections.map { section in
             var section = section
             section.fields.removeAll { ["unit", "container", "name", "all-nodes"].contains($0.name) }
