@@ -252,7 +252,7 @@ def test_containers_are_adopted_created_and_recovered(pair):
     assert "without --rm" in words(n1, "crm protect --container brief", status=1)
     assert "exists already" in words(n1, "crm protect --image localhost/wiki --name brief", status=1)
     assert "Remove --restart" in words(n1, "crm protect --image localhost/wiki --run-options=--restart=always", status=1)
-    assert "each stop deletes" in words(n1, f"{protect_image} --data local", status=1)
+    assert "each start deletes" in words(n1, f"{protect_image} --data local", status=1)
     for host in pair.hosts:
         host.sh("podman create --name full -v /pages localhost/wiki")
     assert "the volume at /pages" in words(n1, "crm protect --container full", status=107)
@@ -278,10 +278,55 @@ def test_containers_are_adopted_created_and_recovered(pair):
 
     host.sh("podman commit --change 'VOLUME /new' notes localhost/wiki")
     assert "-v wiki-new:/new" in words(other, "crm protect wiki", status=1)
-    host.sh("crm resource restart wiki")
-    assert "/new" not in host.sh("podman container inspect --format={{.Mounts}} wiki")
-    other.sh("echo invalid >/etc/containers/storage.conf")
+    host.sh("podman kill wiki")
+    eventually(lambda: answer(pair) == other.name, "the node whose image has no anonymous volume")
+
+    # Without podman, the container must neither be taken for stopped nor be left running.
+    before = process(other, "wiki")
+    other.sh("echo invalid >/etc/containers/storage.conf; rm /run/resource-agents/Container-wiki.pid")
     assert f"{other.name}: cannot inspect wiki" in words(host, "crm protect wiki", status=1)
+    other.sh(f"""export OCF_RESKEY_name=wiki OCF_RESKEY_CRM_meta_timeout=1500; cd /usr/lib/ocf/resource.d/lockstep
+                 ./Container monitor; ./Container stop; test ! -e /proc/{before}/root""")
+
+
+@pytest.mark.long
+def test_containers_keep_their_data_and_have_one_owner(pair):
+    need("podman", "crun")
+    n1, n2 = pair.hosts
+    for host in pair.hosts:
+        for path, text in (PODMAN_FILES | {"/usr/local/bin/myapp.py": APPLICATION}).items():
+            host.write(path, text)
+        # The stock agent needs /bin/true in the container.
+        host.sh(f"mkdir -p /tmp/image; touch /tmp/image/seed; {IMPORT_IMAGE.replace('bin lib', 'lib')}")
+        host.sh("podman create --name notes -v /usr:/usr:ro localhost/wiki")
+    n1.sh("podman generate systemd --name notes >/etc/systemd/system/notes.service; systemctl enable notes")
+    assert "Protect that unit instead" in words(n1, "crm protect --container notes", status=1)
+    n1.sh("systemctl disable notes")
+    assert "Move --name out" in words(n1, "crm protect --image localhost/wiki --run-options '--name other'", status=1)
+    assert "Remove --pid" in words(n1, "crm protect --image localhost/wiki --run-options=--pid=host", status=1)
+    assert "the volume kafka" in words(n1, "crm protect --image localhost/wiki --run-options '-v kafka:/data/logs'", status=107)
+
+    n2.sh("podman cp /etc/passwd notes:/seed")
+    assert "It is running on n2" in words(n1, "crm protect --container notes --data local")
+    n1.sh("podman start notes")
+    assert "running outside the cluster's control" in words(n1, "crm check survive", status=1)
+    n1.sh("podman kill notes")
+    n2.sh("kill -KILL $(podman inspect --format={{.State.ConmonPid}} notes); crm resource restart notes; podman top notes")
+    n2.sh("crm --wait resource stop notes; podman rm notes; crm --wait resource start notes || :")
+    assert "cannot find the container notes" in words(n2, "crm status") and not n2.sh("podman ps --all --quiet")
+
+    n1.sh("crm protect --image localhost/wiki --run-options '-dv /usr:/usr:ro -v pages:/pages' --data local")
+    assert "no longer use the data in pages" in words(n1, "crm protect wiki --run-options '-v /usr:/usr:ro -v typo:/pages'")
+    n1.sh("podman cp /etc/passwd wiki:/orders")
+    assert "podman start wiki" in words(n1, "crm unprotect wiki")
+    n1.sh("podman cp wiki:/orders /run; podman volume exists pages; podman commit wiki localhost/copy")
+    n1.sh("""podman create --name mine -v /usr:/usr:ro localhost/copy python3 -c 'import ctypes, threading, time
+threading.Thread(target=time.sleep, args=[900]).start(); ctypes.CDLL(None).pthread_exit(0)'""")
+    assert "exists already" in words(n1, "crm protect --image localhost/wiki --name mine", status=1)
+    # Its first thread becomes a zombie, and the second runs on.
+    n1.sh("""export OCF_RESKEY_name=mine OCF_RESKEY_CRM_meta_timeout=1500; cd /usr/lib/ocf/resource.d/lockstep; podman init mine; ./Container start
+             process=/proc/$(podman inspect --format={{.State.Pid}} mine); until grep -q zombie $process/status; do sleep 0.1; done
+             ./Container monitor; ./Container stop; ! grep -s 'Threads:.2' $process/status""")
 
 
 def test_stateless_services_run_on_all_nodes_and_only_their_addresses_move(pair):

@@ -46,7 +46,7 @@ package struct KnownAgent: Sendable {
     package init(_ agent: AgentReference?) {
         switch (agent?.standard, agent?.provider, agent?.type) {
         case (.systemd, _, _), (.stonith, _, _), (.ocf, "pacemaker", "remote"), (.ocf, "heartbeat", "Filesystem"),
-            (.ocf, "heartbeat", "podman"):
+            (.ocf, "heartbeat", "podman"), (.ocf, "lockstep", "Container"):
             (leftovers, isRetried) = (.kept, true)
         case (.ocf, "lockstep", "VirtualIP"), (.ocf, "heartbeat", "IPaddr2"):
             (leftovers, isRetried, isAddress) = (.launchedEnd, true, true)

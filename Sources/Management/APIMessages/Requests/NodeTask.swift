@@ -20,8 +20,6 @@ package struct NodeTask: Sendable, Equatable {
         package static let readiness = Kind(rawValue: "readiness")
         /// Examines the primitives that the arguments name, as the `configuration` element in the input proposes them.
         package static let inspect = Kind(rawValue: "inspect")
-        /// Prints the image of the podman container that the argument names.
-        package static let containerImage = Kind(rawValue: "container-image")
         /// Changes whether systemd starts a unit. The arguments are `disable`, `disable-now` or `enable-now`, and the
         /// unit. It prints something if the unit was enabled. `start` only starts it, and `dependents` prints the active
         /// services that would stop with it.

@@ -100,7 +100,7 @@ struct ClientAccess {
     /// configuration and history of the resources.
     func permit(_ task: NodeTask, on node: String) throws(ClientFailure) {
         if task.kind == .notify { return try requirePrivilege(to: "test notifications") }
-        guard [.log, .readiness, .inspect, .containerImage, .unit].contains(task.kind) else {
+        guard [.log, .readiness, .inspect, .unit].contains(task.kind) else {
             return try requirePrivilege(to: "read or write the files of a node")
         }
         guard let rules else { return }

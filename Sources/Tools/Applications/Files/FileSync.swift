@@ -102,6 +102,11 @@ package struct FileSync {
 
     package var hasCopies: Bool { !copies.isEmpty }
 
+    /// Copies these files only to the nodes that lack them.
+    package mutating func keepExisting(_ files: [String]) {
+        copies.removeAll { $0.old != nil && files.contains($0.file.path) }
+    }
+
     package func showDifferences() throws(CommandFailure) {
         let console = session.console
         for copy in copies {

@@ -28,13 +28,38 @@ struct ContainerInspection {
         guard let end = lines.firstIndex(of: "]"),
             let json = (try? JSON(parsing: lines[...end].joined().utf8))?.array?.first
         else { throw InspectionFailure(command: "podman container inspect \(name)", cause: "invalid JSON") }
+        // Podman also takes a name for the beginning of an ID.
+        guard json["Name"]?.string == name else { return nil }
         (self.name, self.json) = (name, json)
     }
 
-    var isRunning: Bool { json["State"]?["Running"] == .bool(true) }
+    var isRunning: Bool { ["Running", "Paused"].contains { json["State"]?[$0] == .bool(true) } }
+
+    /// Whether `ocf:lockstep:Container` has created it.
+    var isReplaceable: Bool { json["Config"]?["Labels"]?["lockstep.created"]?.string == name }
+
+    /// The administrator's systemd unit that starts it, such as one from `podman generate systemd`.
+    private var unit: String? {
+        let (directory, names) = ("/etc/systemd/system", [name, json["Id"]?.string])
+        let units = Directory.names(in: directory).filter { File.isRegular("\(directory)/\($0)") }.filter { unit in
+            ((try? File.readText("\(directory)/\(unit)", limit: 1 << 20)) ?? "").split(separator: "\n").contains {
+                line in
+                line.hasPrefix("ExecStart") && line.contains("podman") && line.contains("start ")
+                    && line.split(separator: " ").contains { names.contains(String($0)) }
+            }
+        }
+        return (units + [json["Config"]?["Labels"]?["PODMAN_SYSTEMD_UNIT"]?.string].compactMap(\.self)).first(
+            where: UnitInspection.mayRun)
+    }
 
     /// Why the cluster must not stop and start it, with the remedy.
     var obstacle: String? {
+        if let unit {
+            return "\(unit) starts the container \(name), so it could run on two nodes. Protect that unit instead"
+        }
+        if ![nil, "", "private"].contains(json["HostConfig"]?["PidMode"]?.string) {
+            return "processes of the container \(name) could outlast its stop. Create it again without --pid"
+        }
         if json["HostConfig"]?["AutoRemove"] == .bool(true) {
             return "podman deletes the container \(name) and its anonymous volumes when it stops. Save its data, and "
                 + "create it again without --rm"
@@ -44,7 +69,7 @@ struct ContainerInspection {
             "podman restarts the container \(name) by itself, so it could run on two nodes. Create it again without --restart"
     }
 
-    var mounts: [ContainerMount] {
+    private var mounts: [ContainerMount] {
         (json["Mounts"]?.array ?? []).map {
             ContainerMount(
                 source: ($0["Name"] ?? $0["Source"])?.string, target: $0["Destination"]?.string ?? "",
@@ -54,22 +79,26 @@ struct ContainerInspection {
 
     func addData(to search: inout DataSearch) throws(InspectionFailure) {
         for mount in mounts { try mount.add(to: &search) }
-        for path in try ownFiles() { search.add(DataSearch.Place(name: "\(path) inside the container", path: "/")) }
+        for path in try ownFiles() {
+            search.add(DataSearch.Place(name: "\(path) inside the container", path: "/", isFilled: true))
+        }
     }
 
-    /// Returns the files that the container has created outside its volumes.
+    /// Returns the files that the container has created or changed outside its volumes.
     func ownFiles() throws(InspectionFailure) -> [String] {
         let lines = try podman("container", "diff", of: name) ?? []
-        let added = lines.filter { $0.hasPrefix("A /") }.map { String($0.dropFirst(2)) }
-        let (parents, others) = (Set(added.map(parentDirectory)), mounts.map(\.target) + ["/etc"])
+        let added = lines.filter { $0.hasPrefix("A /") || $0.hasPrefix("C /") }.map { String($0.dropFirst(2)) }
+        let (parents, others) = (Set(lines.map { parentDirectory(of: String($0.dropFirst(2))) }), mounts.map(\.target))
         return added.sorted().filter { path in
-            !parents.contains(path) && !DataSearch.isTransient(path)
+            // Podman and many entry points write to /etc at each start.
+            (!isPath(path, within: "/etc") || DataSearch.isDatabase(path)) && !parents.contains(path)
+                && !DataSearch.isTransient(path)
                 && !others.contains { isPath(path, within: $0) || isPath($0, within: path) }
         }
     }
 }
 
-/// An image from which the agent creates a container at each start. Each stop removes that with `podman rm -v`.
+/// An image from which the agent creates a new container at each start.
 struct ImageInspection {
     let mounts: [ContainerMount]
     private let name: String
@@ -82,7 +111,7 @@ struct ImageInspection {
         (self.name, self.options) = (name, options.split { $0 == " " || $0 == "=" })
     }
 
-    /// Returns what a stop would delete, and what else rules the container out, with the remedies.
+    /// Returns what a start would delete, and what else rules the container out, with the remedies.
     func obstacles(policy: DataPolicy) throws(InspectionFailure) -> [String] {
         var found = mounts.compactMap { $0.obstacle(application: name) }
         if options.contains("--restart") {
@@ -91,24 +120,27 @@ struct ImageInspection {
         if options.contains("--volumes-from") {
             found.append("--volumes-from hides where the data is. Name each volume with -v")
         }
-        if zip(options, options.dropFirst()).contains(where: {
-            $0 == "--image-volume" && ["bind", "anonymous"].contains($1)
-        }) {
-            found.append("each stop would delete the image's volumes. Remove --image-volume from --run-options")
+        if options.contains("--pid") {
+            found.append("processes of the container could outlast its stop. Remove --pid from --run-options")
+        }
+        if options.contains("--cidfile") {
+            found.append("podman refuses to write that file twice. Remove --cidfile from --run-options")
+        }
+        if options.contains("--name") {
+            found.append("the container is named after its resource. Move --name out of --run-options")
+        }
+        if options.contains(where: { $0.hasPrefix("\"") || $0.hasPrefix("'") }) {
+            found.append(
+                "--run-options is split at spaces, and podman would get the quotes. Remove them, or use --env-file")
         }
         let container = try ContainerInspection(name)
-        for mount in container?.mounts ?? [] where mount.hasGeneratedName {
-            found.append(
-                "the next stop deletes the container's anonymous volume at \(mount.target). Copy its data to a named volume, and stop the resource first"
-            )
-        }
         let remedy = "Give it a volume in --run-options, or accept that with --data disposable"
         if policy != .disposable, let files = try container?.ownFiles(), !files.isEmpty {
             found.append(
-                "each stop deletes the container, and with it \(dataSummary(files)). Move that out of the container. \(remedy)"
+                "each start deletes the last container, and with it \(dataSummary(files)). Save that with podman cp, and delete it or the container. \(remedy)"
             )
         } else if [.local, .shared].contains(policy), !mounts.contains(where: \.keepsData) {
-            found.append("each stop deletes the container with all that it has written. \(remedy)")
+            found.append("each start deletes the last container with all that it has written. \(remedy)")
         }
         return found
     }
@@ -131,6 +163,7 @@ struct ContainerMount: Equatable {
     static func all(in options: String, imageVolumes: [String]) -> [ContainerMount] {
         var (mounts, declared) = ([ContainerMount](), imageVolumes.map(normalizedPath))
         let words = options.split(whereSeparator: \.isWhitespace).flatMap { word -> [Substring] in
+            if word.first == "-", word.dropFirst().drop(while: "dit".contains) == "v" { return ["-v"] }
             if word.hasPrefix("-v"), word.count > 2 { return ["-v", word.dropFirst(2).drop { $0 == "=" }] }
             return word.hasPrefix("--") ? word.split(separator: "=", maxSplits: 1) : [word]
         }
@@ -138,7 +171,7 @@ struct ContainerMount: Equatable {
             let parts = value.split(separator: ":").map(String.init)
             switch option {
             case "-v", "--volume":
-                let isReadOnly = parts.count > 2 && parts[2].split(separator: ",").contains("ro")
+                let isReadOnly = parts.count > 2 && parts[2].split(separator: ",").contains { $0 == "ro" || $0 == "O" }
                 mounts.append(
                     parts.count > 1
                         ? Self(source: parts[0], target: parts[1], keepsData: !isReadOnly) : Self(target: String(value))
@@ -166,12 +199,13 @@ struct ContainerMount: Equatable {
     func obstacle(application: String) -> String? {
         guard source == nil, keepsData else { return nil }
         let name = "\(application)-\(target.split(separator: "/").last ?? "data")"
-        return "\(target) is an anonymous volume, so each stop of the container would delete its data. "
+        return "\(target) is an anonymous volume, whose data each start would leave behind. "
             + "Name the volume in --run-options: -v \(name):\(target)"
     }
 
     func add(to search: inout DataSearch) throws(InspectionFailure) {
-        guard keepsData, let source, !DataSearch.isTransient(target) else { return }
+        // Kafka, for one, keeps its data in a directory called logs.
+        guard keepsData, let source, !DataSearch.isInTransientDirectory(target) else { return }
         if source.hasPrefix("/") { return search.add(declared: source) }
         let answer = try podman(
             "volume", "inspect", "--format={{.Driver}} {{len .Options}} {{.Mountpoint}}", of: source)

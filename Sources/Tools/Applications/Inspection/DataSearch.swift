@@ -12,6 +12,8 @@ struct DataSearch {
         let name: String
         /// Its path on this host, or `nil` if that is unknown. It is `/` for anywhere on the system's own disk.
         let path: String?
+        /// Whether it is known to have data, without a look at `path`.
+        var isFilled = false
     }
 
     /// Besides the system's directories for logs, caches and runtime state, those of packages that keep nothing else.
@@ -54,9 +56,15 @@ struct DataSearch {
 
     /// Returns whether a path is that of a log, a cache, a PID file or the like.
     static func isTransient(_ path: String) -> Bool {
-        transientDirectories.contains { isPath(path, within: $0) } || transientEndings.contains(where: path.hasSuffix)
+        isInTransientDirectory(path) || transientEndings.contains(where: path.hasSuffix)
             || path.split(separator: "/").contains(where: transientNames.contains)
     }
+
+    static func isInTransientDirectory(_ path: String) -> Bool {
+        transientDirectories.contains { isPath(path, within: $0) }
+    }
+
+    static func isDatabase(_ path: String) -> Bool { databaseEndings.contains(where: path.hasSuffix) }
 
     /// Returns the absolute paths in a command line or an assignment, including those in `sqlite:////srv/a.db`.
     static func paths(in text: String) -> [String] {
@@ -104,7 +112,7 @@ struct DataSearch {
                 continue
             }
             let file = status(of: path)
-            if Self.databaseEndings.contains(where: path.hasSuffix) {
+            if Self.isDatabase(path) {
                 add(declared: path)
             } else if let file, file.st_mode & S_IFMT == S_IFDIR, depth < 4 {
                 let names = Directory.names(in: path, followingLink: false).filter {
@@ -129,7 +137,7 @@ struct DataSearch {
             if file.st_mode & S_IFMT == S_IFREG, file.st_size > 0 { return true }
             pending += Directory.names(in: path, followingLink: false).prefix(100).map { "\(path)/\($0)" }
         }
-        return isExhausted
+        return isExhausted || place.isFilled
     }
 
     private mutating func status(of path: String) -> stat? {

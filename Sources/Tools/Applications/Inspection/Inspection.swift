@@ -80,9 +80,21 @@ final class Inspection {
         var search = DataSearch(earlier: foundData[id], configuration: application.files)
         // Podman would create its storage, which may belong on a file system that is not mounted here.
         var found: [NodeFinding] = []
-        if isActive || application.workload.unit != nil {
+        let hasStorage = catalog.companions(of: id).flatMap(catalog.primitives).contains {
+            node.mountPoint(of: $0) != nil
+        }
+        if isActive || application.workload.unit != nil || !hasStorage {
             do {
                 found = try examine(application, &search, addsData: isActive && (isOpen || storage.hasManagedMounts))
+                // A start may have begun since the CIB was read.
+                if !isActive, let name = application.workload.containerName,
+                    try ContainerInspection(name)?.isRunning == true,
+                    (try? NodeView(session))?.active.contains(id) == false
+                {
+                    let detail =
+                        "the container is running outside the cluster's control. To stop it, run there: podman stop \(name)"
+                    found.append(NodeFinding(subject: id, kind: .obstacle, detail: detail))
+                }
             } catch { found = [error.finding(about: id)] }
         }
         // Whatever was decided about local data, the rest must stay tied to its file system.
@@ -148,12 +160,12 @@ final class Inspection {
             guard addsData else { break }
             search.add(workplaces: DataSearch.paths(in: line) + [directory].compactMap(\.self))
             search.add(processes: ProcessLedger(labels: labels).census(of: application.id, in: processes).launched)
-        case .container(let name, _):
+        case .container(let name):
             guard let container = try ContainerInspection(name) else { break }
             obstacles = container.obstacle.map { [$0] } ?? []
             if addsData { try container.addData(to: &search) }
         case .image(let image, let name, let options):
-            let inspection = try ImageInspection(image, container: name ?? application.id, options: options ?? "")
+            let inspection = try ImageInspection(image, container: name, options: options ?? "")
             obstacles = try inspection.obstacles(policy: application.dataPolicy)
             for mount in inspection.mounts where addsData { try mount.add(to: &search) }
         }
@@ -216,9 +228,11 @@ final class Inspection {
                     "\(unit) is generated from a file that also starts it at boot. Remove the [Install] section "
                     + "of that file, or, for an init script, disable the unit. To find it, run there: systemctl cat \(unit)"
             }
-        case .container(let name, _): if try ContainerInspection(name)?.isRunning == true { facts[.running] = "" }
+        case .container(let name): if try ContainerInspection(name)?.isRunning == true { facts[.running] = "" }
         case .image(_, let name, _):
-            guard isNew, let name = try ContainerInspection(name ?? application.id)?.name else { break }
+            guard let container = try ContainerInspection(name) else { break }
+            if container.isRunning { facts[.running] = "" }
+            guard !container.isReplaceable || isNew && container.isRunning else { break }
             facts[.obstacle] =
                 "a container named \(name) exists already. To protect it, use --container instead of --image"
         case .command(let line, _, _):

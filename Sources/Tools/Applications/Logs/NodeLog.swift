@@ -43,7 +43,7 @@ struct NodeLog {
     private func output(of primitive: ConfiguredPrimitive, instance: String, _ node: NodeView) -> ApplicationOutput? {
         guard let agent = AgentReference(of: primitive.element), agent.hasApplicationOutput else { return nil }
         let parameters = node.parameters(of: primitive)
-        if agent == .podman { return .container(parameters["name"] ?? instance) }
+        if agent == .podman || agent == .container { return .container(parameters["name"] ?? instance) }
         guard agent == .process else { return .unit(agent.unitName) }
         if let file = parameters["logfile"] { return .file(file, user: parameters["user"]) }
         // These are the defaults of the Process agent.

@@ -1,5 +1,4 @@
 package import Agents
-internal import CIBReading
 
 /// What an application runs.
 package enum Workload: Equatable {
@@ -7,13 +6,9 @@ package enum Workload: Equatable {
     case unit(String)
     case command(String, user: String?, directory: String?)
     /// A podman container that exists on every node.
-    case container(name: String, image: String)
-    /// A podman container that is created at each start, and removed at each stop. It is named after its resource if
-    /// `name` is `nil`.
-    case image(String, name: String?, options: String?)
-
-    /// The agent deletes anonymous volumes at each stop. With this option there are none, even if the image is replaced.
-    private static let noImageVolumes = "--image-volume=ignore"
+    case container(String)
+    /// A podman container that each start replaces with a new one.
+    case image(String, name: String, options: String?)
 
     /// Returns `nil` for any other agent, or if a required parameter is missing.
     init?(_ agent: AgentReference, _ parameters: [String: String]) {
@@ -21,13 +16,9 @@ package enum Workload: Equatable {
             self = .unit(agent.unitName)
         } else if agent == .process, let command = parameters["command"] {
             self = .command(command, user: parameters["user"], directory: parameters["directory"])
-        } else if agent == .podman, let image = parameters["image"] {
-            if TextValue.isTrue(parameters["reuse"]), let name = parameters["name"] {
-                self = .container(name: name, image: image)
-            } else {
-                let options = (parameters["run_opts"] ?? "").trimmingPrefix(Self.noImageVolumes).drop { $0 == " " }
-                self = .image(image, name: parameters["name"], options: options.isEmpty ? nil : String(options))
-            }
+        } else if agent == .container, let name = parameters["name"] {
+            self =
+                parameters["image"].map { .image($0, name: name, options: parameters["options"]) } ?? .container(name)
         } else {
             return nil
         }
@@ -38,7 +29,7 @@ package enum Workload: Equatable {
         case .unit(let name):
             AgentReference(.systemd, name.hasSuffix(".service") ? String(name.dropLast(".service".count)) : name)
         case .command: .process
-        case .container, .image: .podman
+        case .container, .image: .container
         }
     }
 
@@ -47,9 +38,8 @@ package enum Workload: Equatable {
         switch self {
         case .unit: [:]
         case .command(let line, let user, let directory): ["command": line, "user": user, "directory": directory]
-        case .container(let name, let image): ["name": name, "image": image, "reuse": "true"]
-        case .image(let image, let name, let options):
-            ["image": image, "run_opts": Self.noImageVolumes + (options.map { " " + $0 } ?? ""), "name": name]
+        case .container(let name): ["name": name]
+        case .image(let image, let name, let options): ["image": image, "options": options, "name": name]
         }
     }
 
@@ -58,9 +48,22 @@ package enum Workload: Equatable {
         switch self {
         case .unit(let name): ("unit", name)
         case .command(let line, _, _): ("command", line)
-        case .container(let name, _): ("container", name)
+        case .container(let name): ("container", name)
         case .image(let image, _, _): ("image", image)
         }
+    }
+
+    package var containerName: String? {
+        switch self {
+        case .container(let name), .image(_, let name, _): name
+        case .unit, .command: nil
+        }
+    }
+
+    /// The volumes and paths on the host in which the run options let a container write.
+    package var volumes: [String] {
+        guard case .image(_, _, let options?) = self else { return [] }
+        return ContainerMount.all(in: options, imageVolumes: []).filter(\.keepsData).compactMap(\.source)
     }
 
     package var unit: String? { if case .unit(let name) = self { name } else { nil } }

@@ -41,7 +41,6 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
     case .lastLines:
         return try NodeLog(session).lastLines(of: word(0), before: Int64(word(1)) ?? .max).joined(separator: "\n")
     case .readiness: return JSON.array(try ReadinessCheck(session).findings().map(\.json)).text
-    case .containerImage: return try image(ofContainer: word(0))
     case .inspect:
         let node = try NodeView(session, proposal: try XMLElement(parsing: Array(task.input.utf8)))
         return JSON.array(try Inspection(session, node).findings(aboutProposed: task.arguments).map(\.json)).text
@@ -63,14 +62,6 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
         return ""
     default: throw CommandFailure(.failure, "this node does not know the task \"\(task.kind.rawValue)\"; upgrade it")
     }
-}
-
-private func image(ofContainer name: String) throws(CommandFailure) -> String {
-    let answer = systemCommand("podman", ["container", "inspect", "--format={{.ImageName}}", "--", name])
-    guard answer?.status == 0, let image = answer?.lines.last else {
-        throw .noSuchObject(answer?.lines.last ?? "podman is not installed")
-    }
-    return image
 }
 
 private func changeUnit(_ unit: String, _ action: String, _ session: Session) throws(CommandFailure) -> String {

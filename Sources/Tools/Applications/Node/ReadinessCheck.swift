@@ -179,7 +179,8 @@ struct ReadinessCheck {
             }
             return problem(ofUser: parameters["user"]) ?? directory ?? problem(ofCommand: parameters["command"] ?? "")
         }
-        let isContainer = agent.provider == "heartbeat" && ["podman", "docker"].contains(agent.type)
+        let isContainer =
+            agent == .container || agent.provider == "heartbeat" && ["podman", "docker"].contains(agent.type)
         // A container's storage may be on a file system of the cluster, and the engine would create it if it is missing.
         guard budget > 0, !parameters.values.contains(Secret.placeholder),
             isUnit
@@ -188,7 +189,7 @@ struct ReadinessCheck {
         else { return nil }
         budget -= 1
         if isUnit { return problem(ofUnit: agent.unitName) }
-        return problem(ofContainer: parameters["name"] ?? primitive.id, parameters, engine: agent.type)
+        return problem(ofContainer: parameters["name"] ?? primitive.id, parameters, agent)
     }
 
     private func problem(ofUser user: String?) -> String? {
@@ -229,7 +230,8 @@ struct ReadinessCheck {
         return problem(ofCommand: ([path] + fields[1].split(separator: " ").dropFirst()).joined(separator: " "))
     }
 
-    private func problem(ofContainer name: String, _ parameters: [String: String], engine: String) -> String? {
+    private func problem(ofContainer name: String, _ parameters: [String: String], _ agent: AgentReference) -> String? {
+        let engine = agent == .container ? "podman" : agent.type
         guard findProgram(engine) != nil else { return "\(engine) is not installed" }
         func lacks(_ kind: String, _ object: String) -> Bool {
             guard let answer = systemCommand(engine, [kind, "inspect", "--format={{.Id}}", "--", object]) else {
@@ -238,9 +240,9 @@ struct ReadinessCheck {
             let text = answer.lines.joined().lowercased()
             return answer.status != 0 && (text.contains("no such") || text.contains("not known"))
         }
-        if Bool(flagText: parameters["reuse"] ?? "") == true {
+        if agent == .container ? parameters["image"] == nil : Bool(flagText: parameters["reuse"] ?? "") == true {
             guard lacks("container", name) else { return nil }
-            // The agent would create it, but without the ports and volumes that it has on the other nodes.
+            // The stock agent would create it, but without the ports and volumes that it has on the other nodes.
             if parameters["run_opts"] == nil { return "the container \(name) does not exist" }
         }
         guard let image = parameters["image"], Bool(flagText: parameters["allow_pull"] ?? "") != true,

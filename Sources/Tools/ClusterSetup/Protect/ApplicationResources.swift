@@ -14,7 +14,7 @@ extension ConfigurationDraft {
     mutating func write(_ application: Application) throws(CommandFailure) {
         let (id, old) = (application.id, catalog.application(application.id))
         if old == nil { try create(application) }
-        if let old, old.workload != application.workload || application.workload.identity.kind == "image" {
+        if let old, old.workload != application.workload {
             try set(application.workload.parameters, in: "instance_attributes", of: id)
         }
         func text(_ paths: [String]) -> String? { paths.isEmpty ? nil : paths.joined(separator: " ") }
@@ -59,7 +59,7 @@ extension ConfigurationDraft {
         // A unit's own timeouts apply.
         let operations =
             (agent.standard == .systemd ? "" : "op start timeout=90s op stop timeout=90s")
-            + " op monitor interval=\(application.interval ?? "10s")" + (agent == .podman ? " timeout=30s" : "")
+            + " op monitor interval=\(application.interval ?? "10s")" + (agent == .container ? " timeout=30s" : "")
         let script = ServiceScript(name: id, summary: "", agent: agent.description, settings: operations, example: "")
         var line = script.line(
             id, application.workload.parameters.words + (agent == .process ? ["stop_timeout=60"] : []))

@@ -67,7 +67,7 @@ struct NodeSurvey {
         }
         if !application.isOnAllNodes, running.count > 1 {
             let command =
-                "\(application.workload.unit == nil ? "podman" : "systemctl") stop \(application.workload.identity.value)"
+                "\(application.workload.unit == nil ? "podman" : "systemctl") stop \(application.workload.containerName ?? application.workload.identity.value)"
             problems.append(
                 "\(id) is running on \(list(running, last: "and")). If it keeps no data, add --all-nodes. "
                     + "Otherwise, on all nodes but one, run: \(command)")
@@ -95,7 +95,7 @@ struct NodeSurvey {
         }
         if problem.hasPrefix("the image") { return "Pull or load it there" }
         if problem.hasPrefix("the container") {
-            return "Create it there with podman create, using the same options as here"
+            return "As root, create it on every node with the same options, or let the cluster do that with --image"
         }
         if problem.hasPrefix("the user") { return "Create the user there" }
         return "Check the name, or install it there"

@@ -197,6 +197,15 @@ struct ProtectPlanner {
                 "\(id) starts \(list(units, last: "and")), which the cluster does not stop when \(id) moves. "
                     + "If that must not run on two nodes, protect it too")
         }
+        for volume in existing?.workload.volumes ?? [] where !application.workload.volumes.contains(volume) {
+            session.console.warning(
+                "\(id) will no longer use the data in \(volume), which is neither copied nor deleted")
+        }
+        if existing?.home == nil, let home = application.home, running.isEmpty,
+            case let others = survey.inspection.nodes(.storedData, id).filter({ $0 != home }), !others.isEmpty
+        {
+            session.console.warning("\(id) will not use the data that it has on \(list(others, last: "and"))")
+        }
         steps += dependents.map { "Start \($0) after \(id) on the same node, because its unit depends on it." }
         if let unit = application.workload.unit, !enabled.isEmpty {
             steps.append("Disable \(unit) at boot on \(list(enabled, last: "and")).")

@@ -71,7 +71,7 @@ struct ProtectRequest {
         }
         let name = arguments.value("name")
         let named = all.first { $0.id == name ?? arguments.word(0) }
-        let given = if let named, isByName, kinds == 0 { named.workload } else { try workload(arguments, session) }
+        let given = if let named, isByName, kinds == 0 { named.workload } else { try workload(arguments) }
         let twins = all.filter { $0.workload.identity == given.identity }
         let existing = named ?? (name == nil && twins.count == 1 ? twins.first : nil)
         var wanted = existing ?? Application(id: name ?? defaultName(of: given), workload: given)
@@ -90,7 +90,12 @@ struct ProtectRequest {
         default: if wanted.workload.identity != given.identity { rival = wanted.id }
         }
         let competitor = catalog.primitives.first { other in
-            other.id != wanted.id
+            if other.id != wanted.id, [.podman, .container].contains(AgentReference(of: other.element)) {
+                return wanted.workload.containerName == catalog.reader.parameters(of: other).first {
+                    $0.name == "name"
+                }?.value ?? other.id
+            }
+            return other.id != wanted.id
                 && AgentReference(of: other.element)?.competingUnits.contains {
                     AgentReference(.systemd, $0).unitName == given.unit
                 } == true
@@ -120,19 +125,11 @@ struct ProtectRequest {
         return String((file ?? "").map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") ? $0 : "-" })
     }
 
-    private static func workload(_ arguments: Arguments, _ session: Session) throws(CommandFailure) -> Workload {
+    private static func workload(_ arguments: Arguments) throws(CommandFailure) -> Workload {
         if let line = arguments.value("command") { return .command(line, user: nil, directory: nil) }
-        if let image = arguments.value("image") { return .image(image, name: nil, options: nil) }
-        guard let name = arguments.value("container") else { return .unit(try unit(named: arguments.words[0])) }
-        // The daemon asks podman, because other users, such as the web server, cannot see root's containers.
-        do throws(CommandFailure) {
-            let image = try session.connection().ask(session.localNodeName(), NodeTask(.containerImage, [name]))
-            return .container(name: name, image: image)
-        } catch {
-            throw .noSuchObject(
-                "cannot find root's container \(name) on this node: \(error.message)",
-                advice: "Create it on every node, or let the cluster create it with --image.")
-        }
+        if let image = arguments.value("image") { return .image(image, name: "", options: nil) }
+        if let name = arguments.value("container") { return .container(name) }
+        return .unit(try unit(named: arguments.words[0]))
     }
 
     private static func unit(named name: String) throws(CommandFailure) -> String {

@@ -17,9 +17,8 @@ package let unprotectCommand = Command(
     "unprotect", "Remove a protected application from the cluster", usage: ["NAME"],
     details: """
         Stops the application and its addresses, and deletes their resources and constraints. A unit that was running is
-        then enabled and started in systemd on the same nodes, so it is down for the length of one restart. Its files and
-        volumes are kept, but a container that was created from an --image is deleted, as at every stop. Other resources
-        keep running, and so does an address that they use.
+        then enabled and started in systemd on the same nodes, so it is down for the length of one restart. No data is
+        deleted. Other resources keep running, and so does an address that they use.
         A PostgreSQL database is handed back to systemd on the node of its primary.
         """, words: [.resource]
 ) { session, arguments in
@@ -177,7 +176,7 @@ package struct UnprotectProcedure: SetupProcedure {
         let step =
             switch workload {
             case .unit(let unit): "run on \(place): systemctl enable --now \(unit)"
-            case .container(let name, _): "run on \(place): podman start \(name)"
+            case .container(let name), .image(_, let name, _): "run on \(place): podman start \(name)"
             default: "start it yourself on \(place)"
             }
         session.console.warning("\(id) is stopped, and nothing starts it. To use it again, \(condition)\(step)")

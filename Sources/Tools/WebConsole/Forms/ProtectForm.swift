@@ -160,8 +160,7 @@ struct ProtectForm {
             "data": existing.dataPolicy == .undecided ? nil : existing.dataPolicy.rawValue,
             "data-path": existing.dataPaths.joined(separator: " "), "needs": existing.needs.joined(separator: " "),
         ]
-        for (name, value) in existing.workload.parameters where name != "run_opts" { values[name] = value }
-        if case .image(_, _, let options) = existing.workload { values["run-options"] = options }
+        for (name, value) in existing.workload.parameters { values[name == "options" ? "run-options" : name] = value }
         return emptySections.map { section in
             var section = section
             section.fields.removeAll { ["unit", "container", "name", "all-nodes"].contains($0.name) }
