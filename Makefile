@@ -152,6 +152,7 @@ postgresql_strict = --faults 20 --nodes 3 --mode strict
 postgresql_asynchronous = --faults 15 --mode asynchronous
 postgresql_large = --faults 10 --size 2GB
 long-postgresql:
+	@tools/packages long
 	@Tests/chaos/postgresql --self-test
 	@$(MAKE) --jobs 4 --keep-going --output-sync=target $(addprefix postgresql-,pair trio witness strict asynchronous large)
 

@@ -450,9 +450,11 @@ let package = Package(
                     "PostgreSQLAgent",
                     [
                         "Accounts", "Agents", "APIMessages", "CIB", "CIBReading", "CLibPQ", "ClusterClient",
-                        "ClusterConfiguration", "ClusterSession", "ClusterTypes", "CommandLineSupport", "EventLoop",
-                        "JSONText", "NetworkAddresses", "PostgreSQLRules", "SystemAccess", "ToolReports", "XMLTree",
+                        "ClusterConfiguration", "ClusterSession", "ClusterTypes", "CommandLineSupport",
+                        "ConfigurationLanguage", "EventLoop", "JSONText", "NetworkAddresses", "PostgreSQLRules",
+                        "SystemAccess", "ToolReports", "XMLTree",
                     ]),
+                tests("PostgreSQLAgent", ["CIBReading", "PostgreSQLRules", "SystemAccess"]),
                 library(
                     "Applications",
                     [
@@ -503,6 +505,7 @@ let package = Package(
                         "CommandLineSupport", "ConfigurationLanguage", "JSONText", "PostgreSQLAgent", "PostgreSQLRules",
                         "Scheduler", "SystemAccess", "ToolReports", "XMLTree",
                     ]),
+                tests("PostgreSQLSetup", ["CIBReading", "CommandLineSupport", "PostgreSQLAgent"]),
                 library(
                     "ClusterSetup",
                     [

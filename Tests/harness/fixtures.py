@@ -1,9 +1,12 @@
 """The fixtures of the Python tests. They need no cleanup, because each test runs in its own sandbox (pytest_isolation.py)."""
+import contextlib
+import os
 import shutil
 import tempfile
 
 import pytest
 
+from harness import postgresql
 from harness.lab import Lab
 from harness.layer import Layer
 
@@ -34,3 +37,16 @@ def pair(start_lab):
     lab.form_cluster()
     lab.set_up_fencing()
     return lab
+
+
+@pytest.fixture
+def new_cluster(request):
+    """Starts a `PostgreSQLCluster`."""
+    if missing := [name for name in postgresql.NEEDED if not shutil.which(name) and not os.path.exists(name)]:
+        pytest.skip(f"{missing[0]} is not installed; run: tools/packages test")
+    with contextlib.ExitStack() as cleanup:
+        def start(count=2):
+            cluster = cleanup.enter_context(postgresql.PostgreSQLCluster(postgresql.build_layer(f"{tempfile.mkdtemp(prefix='pg.')}/layer"), count))
+            cleanup.callback(cluster.save_logs, request.node.log_directory)
+            return cluster
+        yield start

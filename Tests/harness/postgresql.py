@@ -246,7 +246,8 @@ class Databases(Cluster):
         words = ["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups"] * (user != "root")
         environment = {"PATH": f"{self.bin_directory or DEBIAN_PROGRAMS}:{PATH}", "HOME": "/var/lib/postgresql", "PGHOST": "/run/postgresql,/tmp",
                        "USER": user, "LOGNAME": user}
-        result = self.nodes[name].run(*words, "sh", "-ec", command, text=text, limit=2 * self.patience, environment=environment if words else None)
+        result = (self.nodes | self.outsiders)[name].run(*words, "sh", "-ec", command, text=text, limit=2 * self.patience,
+                                                         environment=environment if words else None)
         if check and result.returncode:
             raise RuntimeError(f"`{command}` on {name} exited with status {result.returncode}:\n{result.stdout}{result.stderr}")
         return result
@@ -319,12 +320,66 @@ class Databases(Cluster):
         missing = self.missing(self.primary(), max((commit.number for commit in commits), default=0))
         return [commit for commit in commits if commit.number in missing]
 
+    # A logical subscriber on the client's host.
+
+    def subscriber(self, statements):
+        return self.sh("client", "psql -XAtq -v ON_ERROR_STOP=1 -p 5433", statements, user="postgres").stdout.strip()
+
+    def subscribe(self):
+        """Needs wal_level = logical. From PostgreSQL 17 on, which `has_failover_slot` tells, the slot "feed" fails over."""
+        self.has_failover_slot = int(self.sql(self.primary(), "show server_version_num")) >= 170000
+        self.sql(self.primary(), "alter user shop replication; create publication feed for table commits", "shop")
+        self.sh("client", """cd; initdb --no-sync subscriber
+                             pg_ctl -D subscriber -l subscriber.log -o '-p 5433 -k /tmp -c wal_retrieve_retry_interval=500' start""", user="postgres")
+        self.subscriber("create table commits (number bigint primary key)")
+        self._create_subscription()
+
+    def _create_subscription(self):
+        self.subscriber(f"create subscription feed connection 'host={ADDRESS} user=shop keepalives_idle=1 keepalives_interval=1 tcp_user_timeout=3000' "
+                        "publication feed" + " with (failover)" * self.has_failover_slot)
+        self.expect("the subscriber's copy", lambda: self.subscriber("select srsubstate from pg_subscription_rel") == "r", 0.3)
+
+    def resubscribe(self):
+        """Does what an administrator must do after the slot has stayed behind."""
+        self.subscriber("alter subscription feed disable; alter subscription feed set (slot_name = none); drop subscription feed; truncate commits")
+        drop = "select pg_terminate_backend(active_pid, 5000), pg_drop_replication_slot('feed') from pg_replication_slots where slot_name = 'feed'"
+        for name in self.servers:
+            # A standby drops its copy of a failover slot by itself.
+            self.sh(name, "psql -X", drop, user="postgres")
+        self._create_subscription()
+
+    def wait_for_failover_slot(self):
+        def is_ready():
+            # Otherwise the slot advances only every 15 s.
+            self.sql(primary, "select pg_log_standby_snapshot()")
+            return all(self.sql(name, "select 1 from pg_replication_slots where synced and not temporary") for name in self.others(primary))
+
+        primary = self.primary()
+        self.expect("the standbys to have the failover slot", is_ready, 0.5)
+
+    def subscriber_differences(self):
+        """Returns the numbers that only the primary or only the subscriber has, once that has received a new commit."""
+        commits, last = {commit.number for commit in self.commits}, self.write(limit=60)
+        self.expect("the subscriber to catch up", lambda: self.subscriber(f"select 1 from commits where number = {last.number}"), 0.3)
+        rows = set(map(int, self.subscriber("table commits").split()))
+        return sorted(commits - rows | rows & self.missing(last.node, last.number))
+
+    @contextlib.contextmanager
+    def blocked_subscriber(self):
+        """In the `with` block, the subscriber waits for a lock."""
+        self.sh("client", "psql -p 5433 -c 'begin; lock commits; select pg_sleep(900)' >/dev/null 2>&1 &", user="postgres")
+        self.expect("the subscriber to wait", lambda: self.write() and self.subscriber("select 1 from pg_locks where not granted"), 0.2)
+        try:
+            yield
+        finally:
+            self.subscriber("select pg_terminate_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'")
+
     # Logs.
 
     def logs(self):
         """Returns the path of each log by a short name. They can also be read while a node is off."""
         paths = {f"{name}.log": node.log for name, node in self.nodes.items()}
-        for (name, node), pattern in itertools.product(self.nodes.items(), ("log/postgresql/*.log", "lib/postgresql/**/*.log")):
+        for (name, node), pattern in itertools.product((self.nodes | self.outsiders).items(), ("log/postgresql/*.log", "lib/postgresql/**/*.log")):
             paths |= {f"{name}.{os.path.basename(path)}": path for path in glob.glob(f"{node.directory}/var/files/{pattern}", recursive=True)}
         return dict(sorted(paths.items()))
 
@@ -373,10 +428,10 @@ class PostgreSQLCluster(Databases):
             device.close()
         super().__exit__()
 
-    def set_up(self, *parameters, megabytes=0):
+    def set_up(self, *parameters, **database):
         """Creates the cluster and a database on n1, and runs the template with further parameters such as "mode=strict"."""
         self.form()
-        self.create_database(megabytes=megabytes)
+        self.create_database(**database)
         self.crm(self.setup_command(*parameters), "n1")
         self.wait_until_replicating()
 
@@ -397,15 +452,15 @@ class PostgreSQLCluster(Databases):
                            for name in self.nodes]
         self.crm("-F configure load update -", text="\n".join(statements) + "\n")
 
-    def create_database(self, name="n1", megabytes=0):
+    def create_database(self, name="n1", megabytes=0, settings=""):
         """Starts a database that the cluster knows nothing about, with the client's user and table, and with `megabytes` of pgbench's tables."""
         if self.bin_directory:
             self.sh(name, f"""initdb --no-sync --auth-local=peer --auth-host=scram-sha-256 {self.data_directory}; cd {self.data_directory}
-                              echo "listen_addresses = '*'" >>postgresql.conf; echo {self.access_rule} >>pg_hba.conf
-                              pg_ctl -D {self.data_directory} -l {self.data_directory}.log start""", user="postgres")
+                              echo "listen_addresses = '*'" >>postgresql.conf; echo {self.access_rule} >>pg_hba.conf; cat >>postgresql.conf
+                              pg_ctl -D {self.data_directory} -l {self.data_directory}.log start""", settings, user="postgres")
         else:
-            self.sh(name, f"""pg_createcluster -p {PORT} -o 'listen_addresses=*' {VERSION} main -- --no-sync
-                              echo {self.access_rule} >>/etc/postgresql/{VERSION}/main/pg_hba.conf; pg_ctlcluster {VERSION} main start""")
+            self.sh(name, f"""pg_createcluster -p {PORT} -o 'listen_addresses=*' {VERSION} main -- --no-sync; cd /etc/postgresql/{VERSION}/main
+                              echo {self.access_rule} >>pg_hba.conf; cat >>postgresql.conf; pg_ctlcluster {VERSION} main start""", settings)
         self.sql(name, APPLICATION)
         if megabytes:
             self.patience += megabytes / 10

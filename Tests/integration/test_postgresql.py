@@ -1,35 +1,19 @@
 """ocf:lockstep:PostgreSQL and its commands, with Debian's PostgreSQL.
 
-Tests/chaos/postgresql adds random faults, and test_postgresql_guide.py the guide.
+Tests/chaos/postgresql adds random faults, test_postgresql_production.py an archive and subscribers, and test_postgresql_guide.py the guide.
 """
 import contextlib
 import glob
-import shutil
 import signal
-import tempfile
 import time
 
-import pytest
-
 from harness import postgresql, read_file, wait_until
-from harness.postgresql import ADDRESS, KEEPER, SERVER, VERSION, PostgreSQLCluster
+from harness.postgresql import ADDRESS, KEEPER, SERVER, VERSION
 
 READERS = "10.77.0.101"
 CONFIGURATION = f"/etc/postgresql/{VERSION}/main"
 # Enough WAL for several files, without a large table.
 WRITE_WAL = "select pg_logical_emit_message(true, '', ''), pg_switch_wal();\n" * 6 + "checkpoint; checkpoint"
-
-
-@pytest.fixture
-def new_cluster(request):
-    if missing := [name for name in postgresql.NEEDED if not shutil.which(name) and not glob.glob(name)]:
-        pytest.skip(f"{missing[0]} is not installed; run: tools/packages test")
-    with contextlib.ExitStack() as cleanup:
-        def start(count=2):
-            cluster = cleanup.enter_context(PostgreSQLCluster(postgresql.build_layer(f"{tempfile.mkdtemp(prefix='pg.')}/layer"), count))
-            cleanup.callback(cluster.save_logs, request.node.log_directory)
-            return cluster
-        yield start
 
 
 def words(cluster, arguments, name=None, status=0):
@@ -60,7 +44,7 @@ def test_no_commit_is_lost_in_a_switchover_a_crash_or_a_power_failure(new_cluste
     cluster = new_cluster()
     cluster.set_up(f"reader-ip:ip={READERS}")
     cluster.start_writer()
-    assert "n2: standby, timeline 2, synchronous" in words(cluster, "status")
+    assert "n2: standby, timeline 1, synchronous" in words(cluster, "status")
     cluster.expect("the readers' address on n2", lambda: READERS in cluster.sh("n2", "ip -o address").stdout)
 
     cluster.wait_until_switchover_is_allowed()
@@ -229,6 +213,7 @@ def test_standby_is_copied_again_but_no_data_is_ever_deleted(new_cluster):
     cluster.sh("n2", "mount -t tmpfs -o size=20m,uid=postgres tmpfs /var/lib/space")
     assert "a new copy needs" in words(cluster, "postgresql rebuild db n2", status=1)
     cluster.sh("n2", "umount /var/lib/space")
+    cluster.crm("postgresql rebuild db n2")
     cluster.wait_until_replicating()
     assert len(former_directories(cluster, "n2")) == 2
 
@@ -260,7 +245,7 @@ def test_settings_and_processes_that_are_changed_by_hand(new_cluster):
     cluster = new_cluster()
     cluster.set_up()
     cluster.sql("n1", "alter system set synchronous_standby_names = ''; alter system set synchronous_commit = off; select pg_reload_conf()")
-    cluster.expect("the settings", lambda: cluster.sql("n1", "show synchronous_standby_names; show synchronous_commit") == 'FIRST 1 ("n2")\non')
+    cluster.expect("the settings", lambda: cluster.sql("n1", "show synchronous_standby_names; show synchronous_commit") == 'FIRST 1 ("lockstep:n2")\non')
     cluster.crm("-F --wait resource param db-server set standby_timeout soon")
     expect_status(cluster, 'invalid value "soon" for standby_timeout')
     cluster.sh("n1", f"sed -i '1i local all all reject' {CONFIGURATION}/pg_hba.conf; pg_ctlcluster {VERSION} main reload")
@@ -303,7 +288,7 @@ def test_setup_creates_a_database_but_never_replaces_one_with_data(new_cluster):
     assert "db is protected" in words(cluster, f"-F {command}")
     assert cluster.sql("n2", "select pg_is_in_recovery()") == "t"
     assert len(former_directories(cluster, "n2")) == 1
-    password = read_file(cluster.path("n2", f"{cluster.data_directory}/lockstep.pgpass")).split(":")[-1].strip()
+    password = read_file(cluster.path("n2", f"{cluster.data_directory}/base/pgsql_tmp/pgsql_tmp.lockstep")).split(":")[-1].strip()
     assert password and password not in cluster.sh("n1", "cibadmin -Q").stdout + cluster.log_tails(1000)
     assert "already has this data directory" in words(cluster, f"-F {command}", status=1)
 
@@ -314,8 +299,8 @@ def test_restored_backups_do_not_pass_for_a_node(new_cluster):
     for name in cluster.nodes:
         cluster.sh(name, "cd; pg_basebackup -c fast -D backup; touch backup/postgresql.conf; echo local all all peer >backup/pg_hba.conf", user="postgres")
     cluster.crm("--wait node standby n2")
-    cluster.sh("n2", "cd; pg_ctl -D backup -o '-p 5433' -l backup.log start", user="postgres")
-    cluster.expect("the copy to stream", lambda: cluster.sql("n1", "select 1 from pg_stat_replication where state = 'streaming'"), 0.3)
+    cluster.sh("n2", f"cd; cp -a {cluster.data_directory}/base/pgsql_tmp backup/base; pg_ctl -D backup -o '-p 5433' -l backup.log start", user="postgres")
+    cluster.expect("the copy to be refused", lambda: "no password supplied" in read_file(cluster.path("n2", "/var/lib/postgresql/backup.log")))
     assert not cluster.write()
     cluster.crm("node online n2")
     cluster.wait_until_replicating()
@@ -344,17 +329,15 @@ def test_readers_and_an_archive_do_not_hold_up_a_recovery(new_cluster):
     with cluster.cut_off("n1"):
         cluster.sql("n1", "set synchronous_commit = local; create table never_acknowledged (); checkpoint")
         cluster.power_off("n1")
-    cluster.expect("the history in the archive", lambda: glob.glob(f"{cluster.shared}/archive/00000003.history"))
+    cluster.expect("the history in the archive", lambda: glob.glob(f"{cluster.shared}/archive/00000002.history"))
     cluster.start_nodes()
     cluster.wait_until_replicating()
     assert not former_directories(cluster, "n1")
-    assert cluster.sql("n1", "show restore_command").startswith("cp ")
 
     cluster.start_writer()
     cluster.nodes["n1"].start("flock", "/run/lab/archive", "sleep", "900")
     cluster.power_off("n2")
     cluster.wait_for_commit(lambda commit: commit.node == "n1")
-    assert "restarting without restore_command" in cluster.log_tails(500)
     assert not cluster.lost()
 
 

@@ -115,6 +115,19 @@ def test_application_follows_the_primary_and_both_outlast_the_cluster(lab):
     eventually(lambda: client(lab, "insert into rows select * from rows returning 1", "10.77.1.2") == "1", "a write")
 
 
+@pytest.mark.long
+def test_database_is_taken_over_from_a_unit_of_its_own(lab):
+    first, second = lab.hosts
+    for host in lab.hosts:
+        host.write("/etc/systemd/system/shop.service", f"[Service]\nUser=postgres\nRestart=always\nEnvironment=TOKEN=7\nKillSignal=INT\nKillMode=mixed\n"
+                   f"ExecStart={DEBIAN_PROGRAMS}/postgres -D {CONFIGURATION}\n[Install]\nWantedBy=multi-user.target\n")
+        host.sh(f"systemctl stop {UNIT}; systemctl enable shop")
+    first.sh("systemctl start shop; until pg_isready; do sleep 0.2; done")
+    follow(lab, "Setting it up")
+    assert not first.is_active("shop") and [host.run("systemctl", "is-enabled", "shop").stdout for host in lab.hosts] == ["disabled\n"] * 2
+    second.sh(f"grep -zx TOKEN=7 /proc/$(head -n 1 {DATA}/postmaster.pid)/environ")
+
+
 def test_paf_still_switches_over_and_its_standby_is_kept(lab):
     first, second = lab.hosts
     for host, other in ((first, 2), (second, 1)):

@@ -8,11 +8,12 @@ import PostgreSQLRules
 /// Nodes lose power and return, and the nodes that are up form one partition. A node of a pair may start alone, and either
 /// CIB may win when the two meet. A keeper may be killed between any two steps, even with a write still on its way.
 /// PostgreSQL notices a new `synchronous_standby_names` at any later time, and a diverged standby reports its position too.
+/// A server in recovery may follow the timeline of a test restore, and a primary that was demoted may resume.
 struct PromotionModel {
     /// A mistake that the check must find.
     enum Mutation: CaseIterable {
         case stopsWaitingBeforeRecording, recordsBeforeCommitsWait, recordsBeforeCatchingUp, promotesBeforeRecording
-        case trustsItsOwnRecord, forgetsItsLabel, trustsDivergedStandby
+        case trustsItsOwnRecord, forgetsItsLabel, trustsDivergedStandby, ignoresTimelines, resumesWithoutWaiting
     }
 
     private struct Write: Hashable {
@@ -24,6 +25,9 @@ struct PromotionModel {
         var isPrimary = false
         /// The commits in its WAL.
         var log: [Int8] = []
+        var timeline: UInt32 = 1
+        /// Whether it was shut down as a primary, and has not been in recovery since.
+        var isStoppedPrimary = false
         var record: ReplicationRecord
         var written: ReplicationRecord?
         var hasReported = true
@@ -52,13 +56,15 @@ struct PromotionModel {
     var nodeCount: Int
     var mode = ReplicationPolicy.Mode.synchronous
     var commitLimit: Int8 = 1
-    /// How many power failures, demotions and killed keepers there may be.
+    /// How many power failures, demotions, killed keepers and turns to a foreign timeline there may be.
     var faultLimit = 2
     /// How many records may be written.
     var recordLimit: UInt64 = 2
     var mutation: Mutation?
 
     private static let names = ["a", "b", "c"]
+    /// That of a test restore, which has forked before any commit.
+    private static let foreignTimeline: UInt32 = 9
     private var policy: ReplicationPolicy { ReplicationPolicy(mode: mode) }
 
     /// Returns the number of states, and the shortest list of events that loses a commit, if there is one.
@@ -84,7 +90,7 @@ struct PromotionModel {
 
     private var initialState: State {
         let standbys = Array(Self.names[1..<nodeCount])
-        let record = ReplicationRecord(choosing: "a", system: "1", after: nil, at: 1).next(
+        let record = ReplicationRecord(choosing: "a", system: "1", timelines: [1], after: nil, at: 1).next(
             standbys: standbys, isAsynchronous: false)
         var nodes = (0..<nodeCount).map { _ in
             Node(record: record, follows: record.term, keeper: SynchronousStandbys(policy: policy))
@@ -119,11 +125,12 @@ struct PromotionModel {
     }
 
     private func data(_ index: Int, _ state: State) -> LocalData {
-        let name = Self.names[index]
+        let (name, node) = (Self.names[index], state.nodes[index])
         return LocalData(
             system: "1",
             label: state.nodes[index].written.map { DataLabel(node: name, written: $0) }
-                ?? DataLabel(node: name, era: 1))
+                ?? DataLabel(node: name, era: 1),
+            timeline: mutation == .ignoresTimelines ? node.record.timelines[0] : node.timeline)
     }
 
     /// The scheduler promotes only after all members have been probed.
@@ -174,6 +181,7 @@ struct PromotionModel {
         case .await(let awaited): awaited == .none ? "stops waiting" : "changes what it waits for"
         case .verifyAwaited: "tries to verify that commits wait"
         case .promote: "is promoted"
+        case .resume: "starts as the primary"
         case .disconnect: "disconnects a standby"
         }
     }
@@ -190,13 +198,22 @@ struct PromotionModel {
         add("loses power") { state in
             state.faults += 1
             state.nodes[index] = Node(
-                isUp: false, log: node.log, record: node.record, written: node.written, hasReported: false,
+                isUp: false, log: node.log, timeline: node.timeline, isStoppedPrimary: node.isStoppedPrimary,
+                record: node.record, written: node.written, hasReported: false,
                 hasLatestRecord: false,
                 keeper: SynchronousStandbys(policy: policy))
         }
         if !node.steps.isEmpty { add("loses its keeper", killKeeper) }
-        guard node.isPrimary else { return }
+        guard node.isPrimary else {
+            guard node.steps.isEmpty else { return }
+            return add("is started by hand, and follows the archive to another timeline") { state in
+                state.faults += 1
+                (state.nodes[index].log, state.nodes[index].timeline) = ([], Self.foreignTimeline)
+                (state.nodes[index].follows, state.nodes[index].isStoppedPrimary) = (nil, false)
+            }
+        }
         add("is demoted") { state in
+            state.nodes[index].isStoppedPrimary = true
             killKeeper(&state)
             (state.nodes[index].isPrimary, state.nodes[index].configured, state.nodes[index].effective) = (
                 false, .blocked, .blocked
@@ -241,7 +258,13 @@ struct PromotionModel {
         guard let primary = state.primary.map({ state.nodes[$0] }) else {
             guard state.nodes.allSatisfy(\.steps.isEmpty), mayBePromoted(index, state) else { return }
             return add("is chosen for promotion") { next in
-                var steps = facts(index, state).promotion(policy: policy)
+                let (facts, data) = (facts(index, state), data(index, state))
+                let resumes = node.isStoppedPrimary && facts.mayResume(data)
+                var steps =
+                    resumes
+                    ? facts.resumption(of: data, policy: policy)
+                    : facts.promotion(of: data, archived: 0, policy: policy)
+                if resumes, mutation == .resumesWithoutWaiting { steps[0] = .await(.none) }
                 if mutation == .promotesBeforeRecording { steps.append(steps.removeFirst()) }
                 (next.nodes[index].steps, next.nodes[index].basis) = (steps, node.record)
             }
@@ -255,7 +278,12 @@ struct PromotionModel {
         switch view.action(in: facts(index, state)) {
         case .rewind: add("is rewound") { $0.nodes[index].log.removeLast(node.log.count - shared) }
         case .follow where node.follows != primary.record.term:
-            add("follows") { ($0.nodes[index].follows, $0.nodes[index].written) = (primary.record.term, nil) }
+            add("follows") { next in
+                (next.nodes[index].follows, next.nodes[index].written) = (primary.record.term, nil)
+                (next.nodes[index].timeline, next.nodes[index].isStoppedPrimary) = (primary.timeline, false)
+            }
+        case .copy:
+            add("gets a new copy") { ($0.nodes[index].log, $0.nodes[index].timeline) = (primary.log, primary.timeline) }
         case .follow: add("receives a commit") { $0.nodes[index].log = Array(primary.log.prefix(shared + 1)) }
         default: break
         }
@@ -309,7 +337,11 @@ struct PromotionModel {
             }
         case .await(let awaited): (state.nodes[index].configured, state.nodes[index].isVerified) = (awaited, false)
         case .verifyAwaited: state.nodes[index].isVerified = node.effective == node.configured
-        case .promote: (state.nodes[index].isPrimary, state.nodes[index].follows) = (true, nil)
+        case .promote, .resume:
+            (state.nodes[index].isPrimary, state.nodes[index].follows, state.nodes[index].isStoppedPrimary) = (
+                true, nil, false
+            )
+            state.nodes[index].timeline = (node.written ?? node.record).timelines.last ?? node.timeline
         case .disconnect: break
         }
         if state.nodes[index].steps.isEmpty { state.nodes[index].basis = nil }

@@ -58,7 +58,7 @@ import XMLTree
             let agent = holders.isEmpty ? #""pacemaker" type="Stateful""# : #""lockstep" type="PostgreSQL""#
             let web = #"<primitive id="web" class="ocf" provider=\#(agent)/>"#
             let record = holders.first.map {
-                ReplicationRecord(choosing: "n\($0)", system: "1", after: nil, at: 1)
+                ReplicationRecord(choosing: "n\($0)", system: "1", timelines: [1], after: nil, at: 1)
                     .next(standbys: holders.dropFirst().map { "n\($0)" }, isAsynchronous: false)
             }
             let recorded = record.map {

@@ -141,6 +141,13 @@ groups:
         annotations:
           summary: "{{ $labels.node }} cannot write the CIB to disk"
           description: "On that node, run `df /var/lib/lockstep`."
+      - alert: LockstepArchivingFailing
+        expr: max by (job, resource, node) (lockstep_postgresql_archiving_failing) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.resource }} cannot archive its WAL on {{ $labels.node }}"
+          description: "Backups are incomplete, and the disk is filling up. Run `crm postgresql status`."
       - alert: LockstepLongMaintenance
         expr: max by (job) (ha_cluster_pacemaker_maintenance_mode_enabled) == 1
         for: 2h

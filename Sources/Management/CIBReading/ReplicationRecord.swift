@@ -34,6 +34,9 @@ package struct ReplicationRecord: Sendable, Hashable {
     package static let writer = "replication-record"
     /// What the ID of a record's property set begins with. The ID of the primitive follows.
     package static let prefix = "replication-record-"
+    /// What the node attribute begins with in which the agent says why WAL is not being archived. The ID of the primitive
+    /// follows.
+    package static let archivingPrefix = "archiving-failure-"
 
     package private(set) var version: Version
     /// The version with which the primary took over. It identifies one unbroken history of commits.
@@ -44,6 +47,9 @@ package struct ReplicationRecord: Sendable, Hashable {
     package private(set) var primary: String
     /// The other nodes that have every commit, sorted.
     package private(set) var standbys: [String] = []
+    /// The timeline that has the commits. A record is written before its promotion, so until a standby joins, the
+    /// timeline that the primary comes from precedes it. It is empty while a backup is rolled forward from the archive.
+    package private(set) var timelines: [UInt32]
     /// Whether commits do not wait for the standbys, which then are only within the lag limit.
     package private(set) var isAsynchronous = false
     /// The WAL position that a standby must have passed, because an asynchronous primary was shut down there.
@@ -54,9 +60,11 @@ package struct ReplicationRecord: Sendable, Hashable {
     /// - Parameters:
     ///   - earlier: The latest version that is known of this database.
     ///   - seconds: The time in seconds since 1970.
-    package init(choosing primary: String, system: String, after earlier: Version?, at seconds: Int64) {
+    package init(
+        choosing primary: String, system: String, timelines: [UInt32], after earlier: Version?, at seconds: Int64
+    ) {
         version = Version(era: max((earlier?.era ?? 0) + 1, UInt64(clamping: seconds)), generation: 1)
-        (term, self.system, self.primary) = (version, system, primary)
+        (term, self.system, self.primary, self.timelines) = (version, system, primary, timelines)
     }
 
     /// The nodes that may be promoted.
@@ -65,28 +73,33 @@ package struct ReplicationRecord: Sendable, Hashable {
     /// Whether an administrator has chosen the primary, and it has not acted on that yet.
     package var isChoice: Bool { version.generation == 1 }
 
+    /// Returns whether a holder on this timeline has every commit. One that has forked from it may lack any number.
+    package func admits(timeline: UInt32) -> Bool { timelines.isEmpty || timelines.contains(timeline) }
+
     /// Returns the next record of the same primary.
     package func next(standbys: [String], isAsynchronous: Bool, handover: UInt64? = nil) -> ReplicationRecord {
         var next = self
         next.version = Version(era: version.era, generation: version.generation + 1)
         (next.standbys, next.isAsynchronous, next.handover) = (standbys.sorted(), isAsynchronous, handover)
+        if !standbys.isEmpty { next.timelines = timelines.suffix(1) }
         return next
     }
 
     /// Returns the record that begins the term of a new primary. No other node has its commits yet.
-    package func next(promoting node: String) -> ReplicationRecord {
+    package func next(promoting node: String, timelines: [UInt32]) -> ReplicationRecord {
         var next = next(standbys: [], isAsynchronous: false)
-        (next.primary, next.term) = (node, next.version)
+        (next.primary, next.term, next.timelines) = (node, next.version, timelines)
         return next
     }
 }
 
 extension ReplicationRecord: LosslessStringConvertible {
-    /// Words such as `primary=n1 standbys=n2,n3 version=1798551026.7 term=1798551026.5 system=7589…`.
+    /// Words such as `primary=n1 standbys=n2,n3 timeline=4 version=1798551026.7 term=1798551026.5 system=7589…`.
     package var description: String {
         NamedWords([
             "primary": primary, "standbys": standbys.isEmpty ? nil : standbys.joined(separator: ","),
             "asynchronous": isAsynchronous ? "true" : nil, "handover": handover?.description,
+            "timeline": timelines.isEmpty ? nil : timelines.map(\.description).joined(separator: ","),
             "version": version.description, "term": term.description, "system": system,
         ]).text
     }
@@ -97,6 +110,7 @@ extension ReplicationRecord: LosslessStringConvertible {
             let system = words["system"], let primary = words["primary"]
         else { return nil }
         (self.version, self.term, self.system, self.primary) = (version, term, system, primary)
+        timelines = words["timeline"]?.split(separator: ",").compactMap { UInt32($0) } ?? []
         standbys = words["standbys"]?.split(separator: ",").map(String.init) ?? []
         (isAsynchronous, handover) = (words["asynchronous"] != nil, words["handover"].flatMap { UInt64($0) })
     }

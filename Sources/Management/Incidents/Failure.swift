@@ -13,6 +13,8 @@ package struct Failure: Sendable, Equatable {
         case serviceDown(String)
         /// Services were not running when the node began to observe them.
         case coldStart
+        /// A database is running, but its WAL does not reach the archive.
+        case archivingFailed(String)
     }
 
     let kind: Kind
@@ -32,10 +34,15 @@ package struct Failure: Sendable, Equatable {
 
     var resource: String? {
         switch kind {
-        case .resourceFailed(let resource, _), .linkDown(let resource), .serviceDown(let resource): resource
+        case .resourceFailed(let resource, _), .linkDown(let resource), .serviceDown(let resource),
+            .archivingFailed(let resource):
+            resource
         case .nodeLost, .nodeFenced, .fencingFailed, .nodeReturned, .coldStart: nil
         }
     }
+
+    /// Whether it interrupts no service, and the cluster cannot repair it.
+    var isWarning: Bool { if case .archivingFailed = kind { true } else { false } }
 
     var isUnexplained: Bool { if case .serviceDown = kind { true } else { false } }
 
@@ -45,6 +52,7 @@ package struct Failure: Sendable, Equatable {
         case .resourceFailed(let resource, _), .serviceDown(let resource): Self.subject(of: resource)
         case .nodeLost, .nodeFenced, .fencingFailed, .nodeReturned: "node \(node)"
         case .coldStart: "start"
+        case .archivingFailed(let resource): "archive \(resource)"
         case .linkDown: "link \(node)"
         }
     }
@@ -55,6 +63,7 @@ package struct Failure: Sendable, Equatable {
         switch kind {
         case .resourceFailed(let resource, "monitor"): "\(resource) failed on \(node)"
         case .resourceFailed(let resource, let operation): "\(resource) failed to \(operation) on \(node)"
+        case .archivingFailed(let resource): "\(resource) cannot archive its WAL on \(node)"
         case .nodeLost: "\(node) was lost"
         case .nodeFenced: "\(node) was fenced"
         case .fencingFailed: "\(node) could not be fenced"

@@ -85,7 +85,7 @@ package struct IncidentTracker: Sendable {
 
     /// Takes a failure. That of a node must come before `context.outages` has observed its consequences.
     package mutating func add(_ failure: Failure, in context: IncidentContext) {
-        var affected = failure.resource.map { [$0] } ?? []
+        var affected = failure.isWarning ? [] : failure.resource.map { [$0] } ?? []
         var isRetry = false
         if [.nodeLost, .nodeFenced, .fencingFailed].contains(failure.kind) {
             // Fencing is retried for as long as it fails, and may succeed long after the loss was reported.

@@ -42,7 +42,9 @@ package struct Notice: Sendable, Equatable {
             offset: context.clock.offset)
         let first = incident.failures.first { $0.kind != .nodeReturned }
         var headline = [(first ?? incident.failures.first)?.summary ?? ""]
-        if first != nil || !impacts.isEmpty || state == .down {
+        let isWarning =
+            first?.isWarning == true && incident.failures.allSatisfy(\.isWarning) && impacts.isEmpty && state != .down
+        if first != nil && !isWarning || !impacts.isEmpty || state == .down {
             headline += Self.outcome(state, impacts, areOthersDown: !others.isEmpty).map { [$0] } ?? []
         }
         if !others.isEmpty { headline.append("\(Self.names(others, "is", "are")) still DOWN") }
@@ -54,9 +56,11 @@ package struct Notice: Sendable, Equatable {
             paragraphs.append("The last output of \(failure.resource ?? "") on \(failure.node):\n\(output ?? "")")
         }
         if !context.isQuorate { paragraphs.append("The nodes that send this have no quorum. Others may be running.") }
-        paragraphs.append("The incident began at \(began.text(format: "%Y-%m-%d %H:%M:%S %z")). \(state.outlook)")
+        let outlook = isWarning ? "To see whether it continues, run: crm status" : state.outlook
+        paragraphs.append("The incident began at \(began.text(format: "%Y-%m-%d %H:%M:%S %z")). \(outlook)")
         json = .object([
-            "id": .string(id), "incident": .string(incident.id ?? id), "state": .string(state.rawValue),
+            "id": .string(id), "incident": .string(incident.id ?? id),
+            "state": .string(isWarning ? "warning" : state.rawValue),
             "cluster": .string(context.clusterName), "began": .string(began.text(format: Self.timeFormat)),
             "subject": .string(subject), "text": .string(paragraphs.filter { !$0.isEmpty }.joined(separator: "\n\n")),
             "failures": .array(zip(incident.failures, outputs).map { $0.json(output: $1) }),
@@ -164,6 +168,7 @@ extension Failure {
             case .nodeReturned: "node-returned"
             case .serviceDown: "resource-down"
             case .coldStart: "cold-start"
+            case .archivingFailed: "archiving-failed"
             }
         return .object([
             "kind": .string(name), "node": .string(node), "resource": resource.map(JSON.string),

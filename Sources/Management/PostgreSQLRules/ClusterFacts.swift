@@ -95,12 +95,39 @@ package struct ClusterFacts: Sendable, Hashable {
             }
             if let handover = record.handover, position <= handover { return .beforeHandover }
         }
+        guard record.admits(timeline: data.timeline) else { return .data(.otherTimeline) }
         return hasLatestRecord ? nil : .unconfirmed(possiblyNewerNodes)
     }
 
-    /// Returns the steps that promote this node, which must have no `obstacle`.
-    package func promotion(policy: ReplicationPolicy) -> [PrimaryStep] {
-        record.map { [.record($0.next(promoting: node)), .await(policy.awaited([])), .promote] } ?? []
+    /// Whether this node has a backup that an administrator has chosen. No other server ever reads the archive.
+    package var restoresBackup: Bool { record?.primary == node && record?.timelines.isEmpty == true }
+
+    /// Returns the steps that promote this node's standby, which must have no `obstacle`.
+    ///
+    /// - Parameter archived: The latest timeline that is known to be in the archive, whatever has put it there.
+    package func promotion(of data: LocalData, archived: UInt32, policy: ReplicationPolicy) -> [PrimaryStep] {
+        guard let record else { return [] }
+        let unused = max(max(data.timeline, archived) &+ 1, record.timelines.last ?? 0)
+        let next = record.next(promoting: node, timelines: restoresBackup ? [] : [data.timeline, unused])
+        return [.record(next), .await(policy.awaited([])), .promote]
+    }
+
+    /// Returns the steps that record a server which is a primary already.
+    package func adoption(on timeline: UInt32, policy: ReplicationPolicy) -> [PrimaryStep] {
+        record.map { [.record($0.next(promoting: node, timelines: [timeline])), .await(policy.awaited([]))] } ?? []
+    }
+
+    /// Returns whether this node's data, if it was shut down cleanly, can continue as the primary without a recovery, which
+    /// would empty its unlogged tables. A copy from an earlier term cannot, because it would write the same WAL twice.
+    package func mayResume(_ data: LocalData) -> Bool {
+        guard let record, record.primary == node, data.defect(on: node, for: record) == nil else { return false }
+        return !data.isBackup && data.timeline == record.timelines.last && data.label?.written?.term == record.term
+    }
+
+    /// Returns the steps that start such a primary, which must have no `obstacle`. It acknowledges nothing before it is
+    /// recorded, so the standbys can still take over if it does not start.
+    package func resumption(of data: LocalData, policy: ReplicationPolicy) -> [PrimaryStep] {
+        [.await(.blocked), .resume] + adoption(on: data.timeline, policy: policy)
     }
 
     /// Returns the promotion score of a server that accepts connections, or `nil` if it must not be the primary.
@@ -129,5 +156,8 @@ package enum PrimaryStep: Sendable, Hashable {
     case verifyAwaited
     /// End the connection of a standby, which would otherwise delay the server's shutdown.
     case disconnect(String)
+    /// End the recovery of a standby, which begins the recorded timeline.
     case promote
+    /// Start the stopped server as a primary.
+    case resume
 }

@@ -12,8 +12,6 @@ package struct DataLabel: Sendable, Hashable {
     package var written: ReplicationRecord?
     /// How the agent has repaired the data, until the server has first accepted connections on it.
     package var repair: Repair?
-    /// The timeline on which the cluster has promoted the data. A later one is someone else's work.
-    package var timeline: UInt32?
     /// Whether this is a standby from before the setup that has yet to stream. Nothing is known of commits that only it has.
     package var isAdopted = false
 
@@ -30,7 +28,7 @@ package struct DataLabel: Sendable, Hashable {
 extension DataLabel: LosslessStringConvertible {
     package var description: String {
         NamedWords([
-            "node": node, "era": era.description, "repair": repair?.rawValue, "timeline": timeline?.description,
+            "node": node, "era": era.description, "repair": repair?.rawValue,
             "adopted": isAdopted ? "true" : nil,
         ]).text + "\n"
             + (written.map { "\($0)\n" } ?? "")
@@ -41,7 +39,7 @@ extension DataLabel: LosslessStringConvertible {
         let words = NamedWords(text: lines.first ?? "")
         guard let node = words["node"], let era = words["era"].flatMap({ UInt64($0) }) else { return nil }
         self.init(node: node, era: era, repair: words["repair"].flatMap(Repair.init))
-        (timeline, isAdopted) = (words["timeline"].flatMap { UInt32($0) }, words["adopted"] != nil)
+        isAdopted = words["adopted"] != nil
         written = lines.count > 1 ? ReplicationRecord(lines[1]) : nil
     }
 }
@@ -50,7 +48,7 @@ extension DataLabel: LosslessStringConvertible {
 package struct LocalData: Sendable, Hashable {
     /// Why a data directory cannot be trusted to hold a part of the database's history.
     package enum Defect: Sendable, Hashable {
-        case missing, otherDatabase, unlabeled, restored, overruled
+        case missing, otherDatabase, unlabeled, restored, overruled, otherTimeline
 
         /// A clause about the node, which can follow the word "because".
         package var reason: String {
@@ -60,6 +58,7 @@ package struct LocalData: Sendable, Hashable {
             case .unlabeled: "its data was replaced, promoted by hand, or only partly repaired"
             case .restored: "its data was restored from a backup"
             case .overruled: "its data may have commits that were given up when an administrator chose the primary"
+            case .otherTimeline: "its data is on another timeline than the acknowledged commits"
             }
         }
     }
@@ -69,9 +68,11 @@ package struct LocalData: Sendable, Hashable {
     package var label: DataLabel?
     /// Whether there is a `backup_label`, so that no server has run on this copy yet.
     package var isBackup: Bool
+    /// The latest timeline whose history is in `pg_wal`, which is where a standby's recovery leads.
+    package var timeline: UInt32
 
-    package init(system: String?, label: DataLabel?, isBackup: Bool = false) {
-        (self.system, self.label, self.isBackup) = (system, label, isBackup)
+    package init(system: String?, label: DataLabel?, isBackup: Bool = false, timeline: UInt32 = 1) {
+        (self.system, self.label, self.isBackup, self.timeline) = (system, label, isBackup, timeline)
     }
 
     package func defect(on node: String, for record: ReplicationRecord) -> Defect? {
@@ -80,6 +81,12 @@ package struct LocalData: Sendable, Hashable {
         if record.isChoice, record.primary == node { return nil }
         guard let label, label.node == node else { return .unlabeled }
         if isBackup, label.repair == nil, label.written?.isChoice != true { return .restored }
-        return label.era == record.version.era ? nil : .overruled
+        guard label.era == record.version.era else { return .overruled }
+        return timeline > record.timelines.last ?? .max ? .otherTimeline : nil
+    }
+
+    /// Returns whether the cluster has made this data a node's primary, and it has not been a standby of another since.
+    package func wasPromoted(on node: String) -> Bool {
+        label?.written.map { $0.primary == node && $0.admits(timeline: timeline) } == true
     }
 }

@@ -32,6 +32,7 @@ package struct ReplicationPolicy: Sendable, Hashable {
 package struct AwaitedStandbys: Sendable, Hashable {
     /// No node has this name, because it contains a space.
     private static let placeholder = "no standby"
+    private static let prefix = "lockstep:"
     package static let none = AwaitedStandbys([])
     /// No commit is ever acknowledged. Standbys have this setting too, in case someone promotes one by hand.
     package static let blocked = AwaitedStandbys([placeholder])
@@ -40,10 +41,13 @@ package struct AwaitedStandbys: Sendable, Hashable {
 
     package init(_ nodes: [String]) { names = nodes }
 
+    /// Returns the name under which a node's standby confirms commits. Other software often goes by the plain host name.
+    package static func applicationName(of node: String) -> String { prefix + node }
+
     /// Returns `nil` unless the value is exactly what `setting` would produce.
     package init?(setting: String) {
         let parts = setting.split(separator: "\"", omittingEmptySubsequences: false)
-        self.init(stride(from: 1, to: parts.count, by: 2).map { String(parts[$0]) })
+        self.init(stride(from: 1, to: parts.count, by: 2).map { String(parts[$0].trimmingPrefix(Self.prefix)) })
         if self.setting != setting { return nil }
     }
 
@@ -51,6 +55,6 @@ package struct AwaitedStandbys: Sendable, Hashable {
     package var nodes: [String] { names.filter { $0 != Self.placeholder } }
 
     package var setting: String {
-        names.isEmpty ? "" : "FIRST \(names.count) (\(names.map { "\"\($0)\"" }.joined(separator: ", ")))"
+        names.isEmpty ? "" : "FIRST \(names.count) (\(names.map { "\"\(Self.prefix)\($0)\"" }.joined(separator: ", ")))"
     }
 }

@@ -22,6 +22,8 @@ package struct PrimaryView: Sendable, Hashable {
     package var isAwaitedVerified: Bool
     /// By node name.
     package var senders: [String: Sender]
+    /// The nodes in whose name another connection may be confirming commits.
+    package var impersonated: Set<String> = []
 
     package init(position: WALPosition, awaited: AwaitedStandbys?, isAwaitedVerified: Bool, senders: [String: Sender]) {
         (self.position, self.awaited) = (position, awaited)
@@ -62,7 +64,7 @@ package struct SynchronousStandbys: Sendable, Hashable {
     /// Returns what to do next. Call it about once a second, and whenever something has changed.
     package mutating func steps(_ view: PrimaryView, _ cluster: ClusterFacts, at now: Instant) -> [PrimaryStep] {
         defer { previousPosition = view.position }
-        barrier = view.isAwaitedVerified ? barrier ?? view.position : nil
+        barrier = view.isAwaitedVerified && view.impersonated.isEmpty ? barrier ?? view.position : nil
         progress = view.senders.reduce(into: [:]) { result, sender in
             let (old, flushed) = (progress[sender.key], sender.value.flushed)
             let since = old?.flushed == flushed ? old?.stalledSince ?? now : now
@@ -99,7 +101,9 @@ package struct SynchronousStandbys: Sendable, Hashable {
         _ now: Instant
     ) -> [PrimaryStep] {
         let awaited = view.awaited?.nodes ?? []
-        let recorded = record.isAsynchronous ? [] : record.standbys.filter(awaited.contains)
+        let recorded =
+            record.isAsynchronous
+            ? [] : record.standbys.filter { awaited.contains($0) && !view.impersonated.contains($0) }
         var staying = awaited.filter(healthy.contains)
         if policy.mode == .strict, staying.isEmpty, ready.isEmpty {
             // Commits wait in any case, so a standby that has them all can stay a candidate.

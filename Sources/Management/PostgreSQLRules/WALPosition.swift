@@ -26,7 +26,7 @@ package struct WALPoint: Sendable, Hashable {
 /// - Source: the format of timeline history files, in PostgreSQL's `src/backend/access/transam/timeline.c`.
 package struct TimelineHistory: Sendable, Hashable {
     /// The last point of each timeline, oldest first.
-    private let ends: [WALPoint]
+    package let ends: [WALPoint]
 
     /// - Parameter file: The history file of the current timeline, which is empty for the first.
     package init(file: String, current: WALPoint) {
@@ -38,6 +38,9 @@ package struct TimelineHistory: Sendable, Hashable {
                 return WALPoint(timeline: timeline, position: end)
             } + [current]
     }
+
+    /// Oldest first, up to the current one.
+    package var timelines: [UInt32] { ends.map(\.timeline) }
 
     /// Returns whether a server at this point has nothing that this history lacks.
     package func contains(_ point: WALPoint) -> Bool {

@@ -162,6 +162,7 @@ extension ResourceManagerNode {
     mutating func updateAttribute(_ order: AttributeUpdate, from sender: GroupMember) {
         guard isSettled else { return attributes.deferUpdate(order, from: sender) }
         perform(attributes.update(order, in: cluster))
+        tellNotifications(.attributeSet(order.change))
         confirm(order.number, from: sender)
     }
 

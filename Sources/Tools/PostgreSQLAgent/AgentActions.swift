@@ -57,7 +57,7 @@ private struct AgentActions {
         case "start": try start()
         case "stop": try shutDown(restartsAsStandby: false)
         case "demote": try shutDown(restartsAsStandby: true)
-        case "promote": try promote()
+        case "promote": try Promotion(node: node, timeout: timeout).run()
         case "reload-agent": try node.keeper.launch(server.postmaster == nil ? .preparing : .serving)
         case "validate-all":
             try server.settings.requireValid()
@@ -111,18 +111,18 @@ private struct AgentActions {
             return .notRunning
         }
         let began = Instant.now()
-        let connection = try? server.connect(timeout: timeout * 2 / 3)
-        // A server that answers at all is alive, even if it is recovering from a crash or has no connection to spare.
+        var (connection, refusal) = (SQLConnection?.none, (any Error)?.none)
+        do { connection = try server.connect(timeout: timeout * 2 / 3) } catch { refusal = error }
         if connection == nil, Instant.now() - began > timeout / 2 {
             throw databaseFailure("PostgreSQL does not answer")
         }
-        // Other refusals, as after a mistake in pg_hba.conf, may affect only the agent. The keeper reports those.
         if connection == nil, !node.directory.isStandby, node.directory.hasLostFiles {
             throw databaseFailure("PostgreSQL refuses connections, and files are missing from \(node.directory.path)")
         }
         if connection == nil, server.hasLostSharedMemory {
             throw databaseFailure("PostgreSQL refuses connections, because its files in /dev/shm were deleted")
         }
+        try checkRefusal(refusal)
         let timeline = try? connection?.primaryTimeline()
         let isPrimary = timeline != nil || !node.directory.isStandby
         if isProbe, isPrimary, let (state, data) = try? node.read() {
@@ -135,115 +135,17 @@ private struct AgentActions {
         return isPrimary ? .runningPromoted : .ok
     }
 
-    // MARK: - Promoting
-
-    private func promote() throws {
-        // A server that rejects everyone is still recovering, and can be promoted anyway.
-        var connection = try? server.connect()
-        if connection == nil, server.ping() != PQPING_REJECT { connection = try server.connect() }
-        node.keeper.kill()
-        defer { try? node.keeper.launch(.serving) }
-        let row = try connection?.row(
-            """
-            SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()), count(*) FROM pg_settings
-            WHERE source = 'command line' AND name IN (\(LocalServer.limits.keys.map(sqlLiteral).joined(separator: ", ")))
-            """)
-        let state = try stateForPromotion(position: row.flatMap { WALPosition(walText: $0[0]) } ?? 0)
-        var timeline: UInt32?
-        for step in state.facts.promotion(policy: node.policy) {
-            switch step {
-            case .record(let record): try node.record(record, over: state)
-            case .await(let awaited):
-                try node.directory.configure(["synchronous_standby_names": awaited.setting, "primary_conninfo": ""])
-                server.reload()
-            case .promote where row?[1] ?? "0" != "0" && state.facts.record?.primary == state.facts.node:
-                timeline = try restartWithLowerLimits().primaryTimeline()
-            case .promote:
-                // A backup that an administrator has chosen is rolled forward from the archive.
-                timeline = try endRecovery(connection, needsArchive: state.facts.record?.isChoice == true)
-            case .verifyAwaited, .disconnect: break
-            }
+    /// Fails if a server that answers has refused all clients for too long.
+    private func checkRefusal(_ error: (any Error)?) throws {
+        guard let error, let limit = server.refusal(with: reason(for: error)).limit else {
+            return node.keeper.refusingSince = nil
         }
-        let (promoted, data) = try node.read()
-        try node.publish(node.primaryCondition(promoted, data, timeline: timeline), promoted, includesDetails: false)
-    }
-
-    /// Promotes the server, which first replays all the WAL that it has. Returns its new timeline.
-    private func endRecovery(_ known: SQLConnection?, needsArchive: Bool) throws -> UInt32 {
-        var (connection, timeline, isRequested) = (known, UInt32?.none, false)
-        var (archive, starter) = (ArchiveWatch(server), BackgroundProgram?.none)
-        let began = Instant.now()
-        _ = try waitUntil(within: timeout) {
-            if !needsArchive, starter == nil, archive.hasStalled() {
-                (connection, isRequested) = (nil, false)
-                starter = try restartWithoutArchive()
-            }
-            connection = connection ?? (try? server.connect())
-            guard let connection else {
-                guard server.postmaster != nil || starter.map({ $0.poll() == nil }) == true else {
-                    throw databaseFailure("PostgreSQL has exited: \(server.lastError ?? "")")
-                }
-                // pg_ctl refuses for as long as crash recovery lasts.
-                isRequested =
-                    isRequested
-                    || (try? server.output(of: "pg_ctl", ["promote", "--no-wait", "--pgdata=" + node.directory.path]))
-                        != nil
-                usleep(100_000)
-                return false
-            }
-            timeline = try connection.primaryTimeline()
-            guard timeline == nil else { return true }
-            if !isRequested { isRequested = try connection.row("SELECT pg_promote(false)")[0] == "t" }
-            if Instant.now() - began > .milliseconds(250) { try connection.query(Self.endOfConflicts) }
-            return false
-        }
-        guard let timeline else { throw databaseFailure("PostgreSQL is still replaying WAL") }
-        return timeline
-    }
-
-    /// This server has every commit in its own WAL, and asks the archive only for an unused timeline. It exits if its
-    /// `restore_command` is killed, so only a restart gets past one that hangs.
-    private func restartWithoutArchive() throws -> BackgroundProgram {
-        server.log("restarting without restore_command, which has not returned within \(ArchiveWatch.limit.timeText)")
-        try server.stop(within: .seconds(10))
-        return try BackgroundProgram(
-            try server.starter(overrides: ["restore_command="], variables: node.serverVariables))
-    }
-
-    /// Ends the sessions of readers while one of them holds up the replay, which it may do forever.
-    private static let endOfConflicts = """
-        SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()
-        AND state <> 'idle' AND EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-            AND (lower(wait_event_type) IN ('lock', 'bufferpin', 'buffer') OR wait_event LIKE 'RecoveryConflict%'))
-        """
-
-    private func stateForPromotion(position: WALPosition) throws -> DatabaseState {
-        var (state, data) = try node.read()
-        var hasRival: Bool {
-            !state.facts.mayRecord
-                || state.facts.reports.contains { $0.key != state.facts.node && $0.value.state == .primary }
-        }
-        // The news that another node was fenced or demoted may reach this one a moment after the order to promote.
-        _ = try waitUntil(within: .seconds(10)) {
-            if !hasRival { return true }
-            (state, data) = try node.read()
-            return false
-        }
-        var problem = state.facts.obstacle(data: data, position: position, policy: node.policy)?.reason
-        if hasRival { problem = problem ?? "another node may still be the primary" }
-        guard let problem else { return state }
-        try node.publish(NodeCondition(.waiting, because: problem), state)
-        throw databaseFailure("\(state.facts.node) must not be promoted, because \(problem)")
-    }
-
-    /// A standby cannot have lower limits than its last primary, so they only take effect in a server that starts as one.
-    private func restartWithLowerLimits() throws -> SQLConnection {
-        try server.stop(within: timeout / 2)
-        try node.directory.setStandby(false)
-        guard try server.starter(variables: node.serverVariables).run() == .exited(0) else {
-            throw databaseFailure("PostgreSQL did not start: \(server.lastError ?? "see \(server.settings.logFile)")")
-        }
-        return try server.connect()
+        let since = node.keeper.refusingSince ?? .now()
+        node.keeper.refusingSince = since
+        // The keeper changes the phase before it stops the server.
+        guard node.keeper.phase == .serving, Instant.now() - since >= limit else { return }
+        throw databaseFailure(
+            "PostgreSQL refuses all clients: \(reason(for: error).split(separator: "FATAL: ").last ?? "")")
     }
 
     // MARK: - Stopping
@@ -252,12 +154,13 @@ private struct AgentActions {
     private func shutDown(restartsAsStandby: Bool) throws {
         var connection = try? server.connect()
         let (isResponsive, isPrimary) = (
-            connection != nil || server.ping() == PQPING_OK, (try? connection?.primaryTimeline()) != nil
+            connection != nil || server.postmaster?.isStopping == true || server.ping() == PQPING_OK,
+            (try? connection?.primaryTimeline()) != nil
         )
         // Clients are still being served, and the checkpoint of the shutdown then has little to write.
         if isPrimary { _ = try? connection?.query("CHECKPOINT", within: timeout / 3) }
         node.keeper.kill()
-        node.keeper.phase = nil
+        (node.keeper.phase, node.keeper.refusingSince) = (nil, nil)
         var state = try? node.cluster.read()
         if isPrimary, let standbys = state?.facts.record?.standbys {
             _ = try? connection?.query(PrimaryDuty.disconnection(ofAllBut: standbys))
@@ -274,7 +177,9 @@ private struct AgentActions {
         } catch {
             server.log(reason(for: error))
         }
-        if let state { try? node.publish(NodeCondition(restartsAsStandby ? .starting : .stopped), state) }
+        var condition = NodeCondition(restartsAsStandby ? .starting : .stopped)
+        condition.details.unarchived = node.directory.wal.waiting.count + node.directory.unarchived.waiting.count
+        if let state { try? node.publish(condition, state) }
         if restartsAsStandby { try node.keeper.launch(.preparing) }
     }
 
@@ -294,8 +199,7 @@ private struct AgentActions {
     private func recordHandover(_ state: DatabaseState) throws {
         guard let record = state.facts.record, record.primary == state.facts.node else { return }
         let control = try server.controlData()
-        let isClean = control["Database cluster state"] == "shut down"
-        let end = isClean ? control["Latest checkpoint location"].flatMap { WALPosition(walText: $0) } : nil
+        let end = control.isStoppedPrimary ? control.checkpoint : nil
         try node.record(
             record.next(standbys: end == nil ? [] : record.standbys, isAsynchronous: true, handover: end), over: state)
     }

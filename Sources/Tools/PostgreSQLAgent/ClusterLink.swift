@@ -93,12 +93,17 @@ package final class ClusterLink {
             (NodeReport.attribute(of: resource), condition.report.description),
             (DatabaseState.readersAttribute(of: resource), condition.readersScore?.description),
         ]
-        let details = (NodeDetails.attribute(of: resource), condition.details.value)
+        let details: [(String, String?)] =
+            includesDetails
+            ? [
+                (NodeDetails.attribute(of: resource), condition.details.value),
+                (ReplicationRecord.archivingPrefix + resource, condition.details.archivingFailure),
+            ] : []
         // The scheduler should never see a score without the report that justifies it.
-        let all = (condition.score == nil ? [score] + others : others + [score]) + (includesDetails ? [details] : [])
+        let all = (condition.score == nil ? [score] + others : others + [score]) + details
         for (name, value) in all where value != state.value(of: name, on: state.facts.node) {
             var change = NodeAttributeChange(node: state.facts.node, name: name, value: value, lifetime: .reboot)
-            change.isPrivate = name == details.0
+            change.isPrivate = details.contains { $0.0 == name }
             try client.send(.setAttribute(change))
         }
     }

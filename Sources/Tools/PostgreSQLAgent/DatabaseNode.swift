@@ -31,9 +31,7 @@ struct DatabaseNode {
     }
 
     /// The variables that the server needs to be recognized as a process of the resource.
-    var serverVariables: [String] {
-        session.environment["LOCKSTEP_RESOURCE"].map { ["LOCKSTEP_RESOURCE=" + $0] } ?? []
-    }
+    var serverVariables: [String: String] { session.environment.filter { $0.key == "LOCKSTEP_RESOURCE" } }
 
     /// Reads the cluster's state and the local data, after making them agree on the latest record.
     func read() throws -> (state: DatabaseState, data: LocalData) {
@@ -56,6 +54,7 @@ struct DatabaseNode {
     func publish(_ condition: NodeCondition, _ state: DatabaseState, includesDetails: Bool = true) throws {
         var condition = condition
         condition.report.written = state.facts.written(given: directory.data)?.version
+        if condition.details.archivedTimeline == 0 { condition.details.archivedTimeline = state.archivedTimeline }
         condition.report.hasLatestRecord = state.facts.hasLatestRecord
         try cluster.publish(condition, over: state, includesDetails: includesDetails)
     }
@@ -68,9 +67,7 @@ struct DatabaseNode {
             throw databaseFailure(
                 "the cluster cannot record which nodes have every commit until the missing nodes are known to be down")
         }
-        var label = DataLabel(node: state.facts.node, written: new)
-        if new.term == old?.term { label.timeline = directory.data.label?.timeline }
-        try directory.setLabel(label)
+        try directory.setLabel(DataLabel(node: state.facts.node, written: new))
         server.log("recorded \(new)")
     }
 
@@ -78,14 +75,16 @@ struct DatabaseNode {
     func markAsStandby(node: String?) throws {
         let data = directory.data
         guard data.system != nil, !directory.isStandby else { return }
-        let timeline = (try? server.controlData())?["Latest checkpoint's TimeLineID"].flatMap { UInt32($0) }
-        if let node, !data.isBackup,
-            data.label?.written?.primary != node || timeline ?? 0 > data.label?.timeline ?? .max
-        {
+        if let node, !data.isBackup, !data.wasPromoted(on: node) {
             // It has been a primary without the cluster's knowledge, so it may have commits that a rewind would erase.
             try directory.setLabel(nil)
         }
         try directory.setStandby(true)
+    }
+
+    /// Returns whether the stopped server can start as the primary, without a recovery.
+    func canResume(_ facts: ClusterFacts, _ data: LocalData) -> Bool {
+        facts.mayResume(data) && (try? server.controlData())?.isStoppedPrimary == true
     }
 
     /// Returns the condition of a server that is running as a primary.

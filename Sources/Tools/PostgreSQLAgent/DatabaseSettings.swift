@@ -67,6 +67,15 @@ package struct DatabaseSettings: Sendable {
         guard problems.isEmpty else { throw CommandFailure(.configuration, problems.joined(separator: "; ")) }
     }
 
+    /// Where the setup keeps the variables that the server had. They may be secret, so that is outside of what is backed up.
+    package var environmentFile: String { dataDirectory + ".environment" }
+
+    /// The names by which Debian's tools know the database, if its configuration is in their place.
+    var debianInstance: (release: String, name: String)? {
+        let parts = configFile.split(separator: "/").map(String.init)
+        return configFile.hasPrefix("/etc/postgresql/") && parts.count == 5 ? (parts[2], parts[3]) : nil
+    }
+
     /// The directory of the configuration if that is outside the data directory, as on Debian, so that copies lack it.
     package var configurationDirectory: String? {
         configFile.hasPrefix(dataDirectory + "/") ? nil : parentDirectory(of: configFile)

@@ -2,45 +2,8 @@ package import APIMessages
 internal import Agents
 package import CIBReading
 internal import ClusterTypes
-internal import JSONText
 package import PostgreSQLRules
 package import XMLTree
-
-/// What a node shows to administrators only. It changes often, so it is a private attribute, which stays out of the CIB.
-package struct NodeDetails: Equatable {
-    /// A clause about what the node is doing, or why it is not replicating.
-    package var text: String?
-    /// On the primary, how many bytes of WAL each connected standby has not replayed yet.
-    package var lag: [String: UInt64] = [:]
-    /// The settings whose new values need a restart.
-    package var pendingSettings: [String] = []
-    package var formerDirectories: [String] = []
-
-    static func attribute(of resource: String) -> String { "\(resource)-details" }
-
-    init(text: String? = nil) { self.text = text }
-
-    init(parsing value: String?) {
-        let json = value.flatMap { try? JSON(parsing: $0.utf8) }
-        text = json?["text"]?.string
-        for entry in json?["lag"]?.array ?? [] {
-            lag[entry["node"]?.string ?? ""] = entry["bytes"]?.integer.map { UInt64(clamping: $0) }
-        }
-        pendingSettings = json?["pending"]?.array?.compactMap(\.string) ?? []
-        formerDirectories = json?["former"]?.array?.compactMap(\.string) ?? []
-    }
-
-    var value: String {
-        let lag = lag.sorted { $0.key < $1.key }.map {
-            JSON.object(["node": .string($0.key), "bytes": .integer(Int64(clamping: $0.value))])
-        }
-        return JSON.object([
-            "text": text.map { .string(String($0.prefix(400))) }, "lag": .array(lag),
-            "pending": .array(pendingSettings.prefix(20).map(JSON.string)),
-            "former": .array(formerDirectories.suffix(20).map(JSON.string)),
-        ]).text
-    }
-}
 
 /// What the cluster has recorded about one database.
 package struct DatabaseState {
@@ -80,6 +43,9 @@ package struct DatabaseState {
     package func details(of node: String) -> NodeDetails {
         NodeDetails(parsing: value(of: NodeDetails.attribute(of: resource), on: node))
     }
+
+    /// The latest timeline that any member has seen in the archive, or 0.
+    var archivedTimeline: UInt32 { facts.members.map { details(of: $0).archivedTimeline }.max() ?? 0 }
 
     /// Whether the node offers itself for promotion, or is the primary.
     package func isPromotable(_ node: String) -> Bool {

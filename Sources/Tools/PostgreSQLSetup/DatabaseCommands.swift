@@ -25,6 +25,8 @@ package let postgreSQLLevel = CommandLevel(
             details: """
                 Shuts the primary down, promotes the standby, moves the address, and starts the former primary as a standby.
                 Clients must reconnect. A standby that is behind is refused. Without NODE, the one with the least lag is chosen.
+                If a replication slot would not move, or a setting would change, it warns first, and asks on a terminal.
+                Unlogged tables are not replicated, so they are empty afterwards.
                 """, words: [.resource, .node]
         ) { session, arguments in
             let (watch, node) = try target(arguments, session)
@@ -33,7 +35,7 @@ package let postgreSQLLevel = CommandLevel(
         Command(
             "restart", "Restart one node at a time, for new settings or a minor upgrade", usage: ["DATABASE"],
             details:
-                "Restarts each standby, and then switches over, which restarts the former primary. Clients must reconnect once.",
+                "Restarts each standby, and then switches over, which restarts the former primary. Clients must reconnect once, and unlogged tables are emptied.",
             words: [.resource], run: restart),
         Command(
             "rebuild", "Replace a standby's data with a new copy", usage: ["DATABASE NODE"],
@@ -71,7 +73,7 @@ private func showStatus(_ session: Session, _ arguments: Arguments) throws {
             continue
         }
         console.print(console.styled("\(database.id) (\(database.policy.mode))", .bold))
-        for line in database.lines { console.printLines("  " + line, hanging: 4) }
+        for line in database.lines + database.advice.receiverLines { console.printLines("  " + line, hanging: 4) }
         for problem in database.problems(programName: session.programName) { console.printLines(problem, hanging: 2) }
         for node in database.nodes where !node.details.formerDirectories.isEmpty {
             console.printLines(
@@ -96,16 +98,35 @@ private func requirePrimary(_ database: DatabaseOverview, _ session: Session) th
     return primary.name
 }
 
-private func switchOver(_ watch: DatabaseWatch, to wanted: String?, _ session: Session) throws {
+/// Warns of what a switchover would break, and asks on a terminal.
+private func accept(_ consequences: [String], _ session: Session) throws {
+    for consequence in consequences { session.console.warning(consequence) }
+    if !consequences.isEmpty { try confirm(session, "") }
+}
+
+extension DatabaseOverview {
+    /// The other nodes, beginning with the best one for a switchover.
+    fileprivate var successors: [String] {
+        others.map { (advice.consequences(ofSwitchingTo: $0.name).count, $0.lag ?? .max, $0.name) }.sorted(by: <).map(
+            \.2)
+    }
+}
+
+/// - Parameter accepted: The consequences that the user has already seen.
+private func switchOver(
+    _ watch: DatabaseWatch, to wanted: String?, accepting accepted: [String] = [], _ session: Session
+) throws {
     let (database, id) = (try watch.read(), watch.id)
     let primary = try requirePrimary(database, session)
     guard wanted != primary else { return session.console.note("\(primary) is already the primary of \(id)") }
-    let candidates = wanted.map { [$0] } ?? database.others.sorted { $0.lag ?? .max < $1.lag ?? .max }.map(\.name)
+    let candidates = wanted.map { [$0] } ?? database.successors
     guard let node = candidates.first(where: { database.objection(toSwitchingTo: $0) == nil }) else {
         throw CommandFailure(
             .unsafe, "cannot switch over, because \(list(candidates.compactMap(database.objection), last: "and"))",
             advice: "Nothing was changed. To follow the standbys, run: \(session.programName) postgresql status")
     }
+    try requireNoPreference(against: node, database, session)
+    try accept(database.advice.consequences(ofSwitchingTo: node).filter { !accepted.contains($0) }, session)
     session.facilities.interruptions.hold()
     defer { session.facilities.interruptions.release() }
     // The ID is that of `resource move`, which this replaces, and `resource clear` removes it if the command is killed.
@@ -120,7 +141,6 @@ private func switchOver(_ watch: DatabaseWatch, to wanted: String?, _ session: S
             }
         }
     }
-    try requireNoPreference(against: node, database, session)
     try setConstraint(true)
     let result = Result { () throws(CommandFailure) in
         try watch.wait(for: "\(node) to become the primary") { $0.primary?.name == node }
@@ -163,7 +183,10 @@ private func restart(_ session: Session, _ arguments: Arguments) throws {
                 "Nothing was changed. To restart all nodes at once, run: \(session.programName) resource restart \(watch.id)"
         )
     }
-    try requireNoPreference(against: standbys[0], database, session)
+    let successor = database.successors.first(where: standbys.contains) ?? standbys[0]
+    try requireNoPreference(against: successor, database, session)
+    let accepted = database.advice.consequences(ofSwitchingTo: successor)
+    try accept(accepted, session)
     for node in standbys {
         session.console.note("restarting the standby on \(node)")
         let limit = session.options.waitLimit
@@ -173,13 +196,12 @@ private func restart(_ session: Session, _ arguments: Arguments) throws {
         try session.console.muted { try restartInstance(of: watch.id, on: node, session) }
         try watch.awaitReplication(on: [node])
     }
-    try switchOver(watch, to: nil, session)
-    let pending = try watch.awaitReplication(on: standbys + [primary]).nodes.flatMap(\.details.pendingSettings).uniqued
+    try switchOver(watch, to: successor, accepting: accepted, session)
+    let restarted = try watch.awaitReplication(on: standbys + [primary])
     session.console.note("restarted \(watch.id) on all nodes")
-    guard !pending.isEmpty else { return }
-    session.console.warning(
-        "\(list(pending, last: "and")) can only be lowered by restarting the primary itself. To do that, run: "
-            + "\(session.programName) resource restart \(watch.id)")
+    for problem in restarted.advice.settingProblems(programName: session.programName) {
+        session.console.warning(problem)
+    }
 }
 
 private func rebuild(_ session: Session, _ arguments: Arguments) throws {
@@ -192,6 +214,14 @@ private func rebuild(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure(
             .unsafe, "\(node) is the primary",
             advice: "First run: \(session.programName) postgresql switchover \(watch.id)")
+    }
+    let needs = DatabaseSurvey(
+        try DatabaseTask.survey.run(on: primary, database.parameters, String(database.nodes.count), session)
+    ).needs
+    if case let problems = try needs.problems(on: node, needsSpace: true, database.parameters, session),
+        !problems.isEmpty
+    {
+        throw CommandFailure(.cannotCreate, problems.joined(separator: "\n"), advice: "Nothing was changed.")
     }
     try confirm(session, "The data on \(node) will be moved aside, and copied again from \(primary).")
     try DatabaseTask.rebuild.run(on: node, database.parameters, database.primitive, session)
@@ -239,6 +269,13 @@ private func choosePrimary(_ session: Session, _ arguments: Arguments) throws {
     guard let system = survey.system else {
         throw CommandFailure(.noInput, "\(node) has no database in \(database.parameters["data_directory"] ?? "")")
     }
+    guard !survey.isRecoveringToTarget else {
+        throw CommandFailure(
+            .unsafe, "the recovery on \(node) has not ended, and the cluster would continue it beyond its target",
+            advice:
+                "Nothing was changed. Start PostgreSQL there by hand. When it has paused at the target, run SELECT pg_wal_replay_resume(), and stop it."
+        )
+    }
     let others = facts.record?.holders.filter { $0 != node } ?? []
     let loss =
         "Commits that \(node) lacks will be lost\(others.isEmpty ? "" : ", even if \(list(others, last: "or")) returns")."
@@ -256,7 +293,11 @@ private func choosePrimary(_ session: Session, _ arguments: Arguments) throws {
     }
     try confirm(session, loss)
     let latest = (facts.reports.values.compactMap(\.written) + [facts.record?.version].compactMap { $0 }).max()
-    let record = ReplicationRecord(choosing: node, system: system, after: latest, at: session.facilities.now().seconds)
+    // It needs a timeline that the lost primary has not used, even if it was shut down cleanly.
+    let used = max(survey.timeline, facts.record.flatMap { $0.system == system ? $0.timelines.last : nil } ?? 0)
+    let record = ReplicationRecord(
+        choosing: node, system: system, timelines: survey.replaysArchive ? [] : [survey.timeline, used &+ 1],
+        after: latest, at: session.facilities.now().seconds)
     try ClusterLink(resource: database.primitive, session).replace(facts.record, with: record)
     guard database.isEnabled, !facts.isUnmanaged,
         database.nodes.contains(where: { $0.name == node && $0.state != .stopped })

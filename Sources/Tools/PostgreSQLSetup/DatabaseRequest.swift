@@ -90,8 +90,8 @@ package struct DatabaseRequest {
 
     /// Returns the statements to add, beginning with the primitives.
     ///
-    /// - Parameter requiredFiles: The directory that must be the same on all nodes.
-    func statements(_ parameters: [String: String], requiredFiles: String?) throws(CommandFailure)
+    /// - Parameter requiredFiles: The paths that must be the same on all nodes.
+    func statements(_ parameters: [String: String], requiredFiles: [String]) throws(CommandFailure)
         -> [ConfigurationStatement]
     {
         func words(_ text: String) -> [String] { text.split(separator: " ").map(String.init) }
@@ -103,7 +103,8 @@ package struct DatabaseRequest {
         var primitives = [
             ["primitive", primitive, AgentReference.postgreSQL.description, "params"]
                 + pairs(parameters.merging(["password": Secret.placeholder]) { $1 })
-                + (requiredFiles.map { ["meta", "required-files=" + $0] } ?? []) + words(operations)
+                + (requiredFiles.isEmpty ? [] : ["meta", "required-files=" + requiredFiles.joined(separator: " ")])
+                + words(operations)
         ]
         // A primary that fails comes back as a standby, so a ban from its node would only take the standby away.
         var others = ["clone \(id) \(primitive) meta promotable=true migration-threshold=INFINITY failure-timeout=5min"]

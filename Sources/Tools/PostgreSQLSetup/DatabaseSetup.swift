@@ -23,10 +23,12 @@ package struct DatabaseSetup: SetupProcedure {
     private let source: String
     private let parameters: [String: String]
     private let settings: DatabaseSettings
-    private let own: DatabaseSurvey
-    private let others: [(node: String, survey: DatabaseSurvey)]
+    private let adoption: Adoption
     private let statements: [ConfigurationStatement]
     private let draft: ConfigurationDraft
+    private var own: DatabaseSurvey { adoption.own }
+    private var others: [(node: String, survey: DatabaseSurvey)] { adoption.others }
+    private var addresses: [String] { statements.map(\.element).filter { $0["type"] == "VirtualIP" }.compactMap(\.id) }
     private var nodeCount: String { String(others.count + 1) }
 
     /// Checks the cluster and all nodes, without changing anything.
@@ -49,18 +51,25 @@ package struct DatabaseSetup: SetupProcedure {
             }) {
                 throw CommandFailure(.exists, "the resource \(other.id) already has this data directory or address")
             }
-            statements = try request.statements(parameters, requiredFiles: settings.configurationDirectory)
-            for statement in statements { try draft.add(statement) }
-            own = DatabaseSurvey(
+            let own = DatabaseSurvey(
                 try DatabaseTask.survey.run(on: source, parameters, String(activity.members.count), session))
-            others = try activity.members.filter { $0 != activity.node }.map { (node) throws(CommandFailure) in
+            let others = try activity.members.filter { $0 != activity.node }.map { (node) throws(CommandFailure) in
                 (node, DatabaseSurvey(try DatabaseTask.survey.run(on: node, parameters, nil, session)))
             }
+            adoption = Adoption(settings: settings, source: source, own: own, others: others)
+            statements = try request.statements(parameters, requiredFiles: adoption.requiredFiles)
+            for statement in statements { try draft.add(statement) }
         } catch {
             throw CommandFailure(error.code, error.message, advice: error.advice ?? "Nothing was changed.")
         }
         self.draft = draft
-        let problems = try addressProblems(activity.members) + (staleness(draft.configuration).map { [$0] } ?? problems)
+        let records = draft.configuration.child("crm_config")?.children.compactMap(ReplicationRecord.init(set:)) ?? []
+        var problems =
+            try addressProblems(activity.members)
+            + (adoption.staleness(given: records).map { [$0] } ?? adoption.problems)
+        for (node, needsSpace) in [(source, false)] + others.map({ ($0.node, adoption.needsCopy($0.survey)) }) {
+            problems += try own.needs.problems(on: node, needsSpace: needsSpace, parameters, session)
+        }
         guard problems.isEmpty else {
             throw CommandFailure(.failure, problems.joined(separator: "\n"), advice: "Nothing was changed.")
         }
@@ -90,7 +99,6 @@ package struct DatabaseSetup: SetupProcedure {
     }
 
     private func addressProblems(_ nodes: [String]) throws -> [String] {
-        let addresses = statements.map(\.element).filter { $0["type"] == "VirtualIP" }.compactMap(\.id)
         let inspection = try NodeInspection(of: addresses, in: draft, on: nodes, session)
         return addresses.flatMap { id in
             inspection.conflict(overAddressOf: id, adopts: session.options.forces).map { [$0] }
@@ -98,91 +106,14 @@ package struct DatabaseSetup: SetupProcedure {
         }
     }
 
-    /// Returns a problem if an earlier setup has recorded that this node lacks commits which another still has.
-    private func staleness(_ configuration: XMLElement) -> String? {
-        let recorded = configuration.child("crm_config")?.children.compactMap(ReplicationRecord.init(set:)) ?? []
-        let records = (recorded + ([own] + others.map(\.survey)).compactMap(\.written)).filter {
-            $0.system == own.system
-        }
-        guard let latest = records.max(by: { $0.version < $1.version }), !latest.holders.contains(source),
-            let holder = others.first(where: { latest.holders.contains($0.node) && $0.survey.system == own.system })
-        else { return nil }
-        return
-            "\(holder.node) has commits that \(source) may lack. Run this command there, or move its data directory away to give them up"
-    }
-
-    /// What rules the setup out. Above all, it must never take an older or an empty database for the real one.
-    private var problems: [String] {
-        var problems: [String] = []
-        let directory = settings.dataDirectory
-        if own.isStandby {
-            problems.append(
-                "\(source): \(directory) is a standby. Run this command on the primary. If this node was the last primary, and the "
-                    + "database is stopped everywhere, remove \(directory)/standby.signal first")
-        }
-        for (node, other) in others {
-            if other.release != own.release {
-                problems.append("\(node) has PostgreSQL \(other.release), but \(source) has \(own.release)")
-            } else if other.system != own.system, other.hasUserData {
-                problems.append(
-                    "\(node): \(directory) holds another database, which has data. To keep that one, run this command on \(node). "
-                        + "Otherwise, stop it and move its directory away")
-            } else if other.system == own.system, other.system != nil,
-                other.checkpoint > own.checkpoint || other.isRunning && !other.isStandby
-            {
-                problems.append(
-                    "\(node): its copy of the database is \(other.checkpoint > own.checkpoint ? "newer than this one" : "running as a primary"). "
-                        + "Run this command on the node that has the latest commits")
-            } else if needsCopy(other), other.freeSpace < own.neededSpace {
-                problems.append(
-                    "\(node): a copy needs \(own.neededSpace.sizeText), but only \(other.freeSpace.sizeText) are free")
-            }
-        }
-        return problems
-    }
-
-    private func needsCopy(_ other: DatabaseSurvey) -> Bool {
-        other.system == nil || other.system != own.system || !other.isStandby
-    }
-
     // MARK: - The plan
 
     package func plan() -> SetupPlan {
-        let (directory, name) = (settings.dataDirectory, "PostgreSQL \(own.release)")
-        var steps = [
-            own.system == nil
-                ? "Create a \(name) database in \(directory) on \(source)."
-                : "Adopt the \(name) database in \(directory) on \(source)."
-        ]
-        steps += own.changes.isEmpty ? [] : ["Set \(list(own.changes, last: "and"))."]
-        if own.needsRestart {
-            steps.append(
-                "Restart it \(own.unit.map { "to take it over from \($0)" } ?? "to apply those settings"). Clients will be disconnected."
-            )
-        }
-        steps.append("Create the role \(DatabaseSettings.replicationRole), and admit it from the nodes in pg_hba.conf.")
-        steps +=
-            settings.configurationDirectory.map { ["Copy \($0) to \(list(others.map(\.node), last: "and"))."] } ?? []
-        for (node, other) in others {
-            if !needsCopy(other) {
-                steps.append("Keep the standby on \(node)\(other.isRunning ? ", and restart it" : "").")
-                continue
-            }
-            let kind = other.hasUserData ? "older copy" : "empty database"
-            steps +=
-                other.system == nil
-                ? []
-                : [
-                    "\(other.isRunning ? "Stop the \(kind) on \(node), and move it" : "Move the \(kind) on \(node)") aside."
-                ]
-            steps.append("Copy the data to \(node).")
-        }
-        steps.append("Keep systemd from starting the database at boot.")
         for warning in own.warnings { session.console.warning(warning) }
         if settings.policy.mode == .asynchronous {
             session.console.warning("in asynchronous mode, a failover can lose acknowledged commits")
         }
-        return SetupPlan(checked: [source] + others.map(\.node), steps: steps, draft: draft)
+        return SetupPlan(checked: [source] + others.map(\.node), steps: adoption.steps, draft: draft)
     }
 
     // MARK: - Carrying it out
@@ -200,13 +131,18 @@ package struct DatabaseSetup: SetupProcedure {
         let waits = session.options.waits
         session.options.waits = false
         defer { session.options.waits = waits }
+        do { try takeOver() } catch { throw undo(after: error) }
+        return report(try DatabaseWatch(request.id, session).awaitReplication(includingCopies: request.waitsForCopies))
+    }
+
+    private func takeOver() throws {
         let record = try prepareNodes()
         try ClusterLink(resource: request.primitive, session).replace(record.old, with: record.new)
         let password = request.parameters["password"] ?? HexText.text(randomBytes(24))
         try session.connection().perform(
             .setSecret(resource: request.primitive, parameter: "password", value: password))
         try addResources()
-        return report(try DatabaseWatch(request.id, session).awaitReplication(includingCopies: request.waitsForCopies))
+        try DatabaseWatch(request.id, session).wait(for: "\(request.id) to start") { $0.primary != nil }
     }
 
     /// The primary is stopped last, and no lost terminal may come between that and its start by the cluster.
@@ -215,47 +151,73 @@ package struct DatabaseSetup: SetupProcedure {
         defer { session.facilities.interruptions.release() }
         if own.needsRestart { try stopServer(on: source) }
         session.invalidateCachedCIB()
-        do throws(CommandFailure) {
-            try session.edit(checks: false) { draft throws(CommandFailure) in
-                for statement in statements { try draft.add(statement) }
-            }
-        } catch {
-            throw CommandFailure(
-                error.code, error.message,
-                advice: own.needsRestart ? "PostgreSQL is stopped. Repeat the command." : error.advice)
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            for statement in statements { try draft.add(statement) }
         }
+    }
+
+    /// Puts the database back as it was, unless the cluster has started it. Returns the error to report.
+    private func undo(after cause: any Error) -> any Error {
+        let failure = cause as? CommandFailure ?? CommandFailure(.failure, "\(cause)")
+        session.facilities.interruptions.hold()
+        defer { session.facilities.interruptions.release() }
+        var outcome: String
+        do {
+            session.invalidateCachedCIB()
+            if let database = try DatabaseOverview.all(session).first(where: { $0.id == request.id }) {
+                guard database.primary == nil, database.state.facts.record?.holders == [source] else { return cause }
+                let last = try stopAndDelete(database, addresses: addresses, session)
+                guard last == source else { throw CommandFailure(.failure, "\(last) has the latest commits") }
+            }
+            try DatabaseTask.undo.run(on: source, parameters, own.json.text, session)
+            // Commits may be waiting for these.
+            for (node, other) in others where !adoption.needsCopy(other) {
+                try DatabaseTask.undo.run(on: node, parameters, other.json.text, session)
+            }
+            try forgetDatabase(request.primitive, session)
+            let isRunning = DatabaseSurvey(try DatabaseTask.survey.run(on: source, parameters, nil, session)).isRunning
+            outcome = "The setup was undone on \(source), where PostgreSQL is \(isRunning ? "running" : "stopped")."
+        } catch {
+            outcome =
+                "The setup could not be undone, so PostgreSQL may be stopped: \((error as? CommandFailure)?.message ?? "\(error)")"
+        }
+        return CommandFailure(failure.code, failure.message, advice: outcome)
     }
 
     private func prepareNodes() throws -> (old: ReplicationRecord?, new: ReplicationRecord) {
         if own.system == nil { try DatabaseTask.create.run(on: source, parameters, nil, session) }
+        for (node, survey) in [(source, own)] + others {
+            try DatabaseTask.begin.run(on: node, parameters, survey.unit ?? own.unit, session)
+        }
         try DatabaseTask.prepare.run(on: source, parameters, nodeCount, session)
-        let system = DatabaseSurvey(try DatabaseTask.survey.run(on: source, parameters, nil, session)).system ?? ""
+        let prepared = DatabaseSurvey(try DatabaseTask.survey.run(on: source, parameters, nil, session))
         let old = ReplicationRecord(of: request.primitive, in: try session.currentDraft().configuration)
         let record = ReplicationRecord(
-            choosing: source, system: system, after: old?.version, at: session.facilities.now().seconds)
-        for (node, other) in others {
-            if other.isRunning { try stopServer(on: node) }
+            choosing: source, system: prepared.system ?? "", timelines: [prepared.timeline], after: old?.version,
+            at: session.facilities.now().seconds)
+        for (node, other) in others where other.isRunning { try stopServer(on: node) }
+        if let directory = settings.configurationDirectory { try copy(directory) }
+        for (node, _) in others {
             if let former = try DatabaseTask.enlist.run(on: node, parameters, record.description, session)["former"]?
                 .string
             {
                 session.console.note("moved the former data directory on \(node) to \(former)")
             }
         }
-        if let directory = settings.configurationDirectory {
-            let sync = try FileSync([directory], from: source, to: others.map(\.node), session)
-            try session.console.muted { () throws(CommandFailure) in try sync.copy() }
-        }
+        if !own.variables.isEmpty { try copy(settings.environmentFile) }
         return (old, record)
+    }
+
+    private func copy(_ path: String) throws {
+        var sync = try FileSync([path], from: source, to: others.map(\.node), session)
+        sync.keepExisting(own.ownFiles)
+        try session.console.muted { () throws(CommandFailure) in try sync.copy() }
     }
 
     private func stopServer(on node: String) throws {
         session.console.progress("Stopping PostgreSQL on \(node)")
         defer { session.console.progress("") }
-        try DatabaseTask.stop.run(on: node, parameters, nil, session)
-        for _ in 0..<6000 {
-            if !DatabaseSurvey(try DatabaseTask.survey.run(on: node, parameters, nil, session)).isRunning { return }
-            session.facilities.pause(.milliseconds(50))
-        }
+        for _ in 0..<240 where try DatabaseTask.stop.run(on: node, parameters, nil, session).bool == true { return }
         throw CommandFailure(
             .timeout, "PostgreSQL has not stopped on \(node)", advice: "When it has, repeat the command.")
     }

@@ -49,6 +49,7 @@ struct DatabaseWatch {
     {
         var (quiet, shown) = (0, [NodeReport.State?]())
         defer { session.console.progress("") }
+        session.invalidateCachedCIB()
         let failures = try session.status().failures.map(\.changed)
         for poll in 0... {
             let (database, isSettled) = (try read(), try session.connection().activity()?.isSettled == true)
@@ -65,6 +66,7 @@ struct DatabaseWatch {
             shown = pending.map(\.state)
             let isWorking = !isSettled || isRepairing || pending.contains { $0.state == .starting || $0.lag ?? 0 > 0 }
             quiet = isWorking ? 0 : quiet + 1
+            session.invalidateCachedCIB()
             let status = poll.isMultiple(of: 10) ? try session.status() : nil
             let hasFailed = status?.failures.contains {
                 $0.name.resource.hasPrefix(database.primitive) && !failures.contains($0.changed)
@@ -74,10 +76,8 @@ struct DatabaseWatch {
             {
                 let reasons = StatusWarnings(session).failureLines(try session.status()) + database.lines
                 throw CommandFailure(
-                    .failure, "gave up waiting for \(goal)",
-                    advice: (reasons + [
-                        "The cluster keeps trying. To follow that, run: \(session.programName) postgresql status"
-                    ]).joined(separator: "\n       "))
+                    .failure, (["gave up waiting for \(goal)"] + reasons).joined(separator: "\n"),
+                    advice: "The cluster keeps trying. To follow that, run: \(session.programName) postgresql status")
             }
             session.facilities.pause(Self.interval)
             if session.facilities.interruptions.isWaiting() { break }

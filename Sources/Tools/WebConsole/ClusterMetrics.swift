@@ -51,6 +51,9 @@ struct ClusterMetrics {
         let families: [(Metric, (DatabaseOverview.Node) -> Double?)] = [
             (.databaseTimeline, { $0.timeline.map { Double($0) } }), (.databaseLag, { $0.lag.map { Double($0) } }),
             (.databaseSynchronous, { $0.isSynchronous ? 1 : 0 }), (.databasePromotable, { $0.isPromotable ? 1 : 0 }),
+            (.databaseUnarchived, { $0.state == nil ? nil : Double($0.details.unarchived) }),
+            (.databaseArchivingFailing, { $0.state == nil ? nil : $0.details.archivingFailure == nil ? 0 : 1 }),
+            (.databaseSlotRetention, { $0.details.slots.map { Double($0.kept) }.max() }),
         ]
         for (metric, value) in families {
             metrics.begin(metric)

@@ -38,6 +38,9 @@ package enum Metric: String, CaseIterable {
     case databaseLag = "lockstep_postgresql_lag_bytes"
     case databaseSynchronous = "lockstep_postgresql_synchronous"
     case databasePromotable = "lockstep_postgresql_promotable"
+    case databaseUnarchived = "lockstep_postgresql_unarchived_files"
+    case databaseArchivingFailing = "lockstep_postgresql_archiving_failing"
+    case databaseSlotRetention = "lockstep_postgresql_slot_retained_bytes"
 
     package enum Kind: String {
         case gauge, histogram
@@ -124,6 +127,10 @@ package enum Metric: String, CaseIterable {
         case .databaseSynchronous:
             (["resource", "node"], "Whether the node is recorded as having every acknowledged commit")
         case .databasePromotable: (["resource", "node"], "Whether the node is the primary, or could become it now")
+        case .databaseUnarchived: (["resource", "node"], "WAL files that are waiting for the archive")
+        case .databaseArchivingFailing: (["resource", "node"], "Whether archiving is failing or has stalled")
+        case .databaseSlotRetention:
+            (["resource", "node"], "The most WAL that a slot other than the cluster's own keeps, in bytes")
         }
     }
 }

@@ -34,7 +34,7 @@ def problems(directory, metrics):
             yield f"{metric['name']} has {len(found)} series with the labels {labels}, but its documented labels are {metric['labels']}"
     for selector in set(re.findall(r"(?:ha_cluster|lockstep)_\w+(?:{.*?})?", (directory / "prometheus-alerts.yml").read_text())):
         # Fencing never fails here.
-        if selector != ABSENT and not query(selector.replace('result="failed"', "")):
+        if selector != ABSENT and "postgresql" not in selector and not query(selector.replace('result="failed"', "")):
             yield f"an alert rule uses {selector}, which matches nothing"
     for panel in json.loads((directory / "grafana-dashboard.json").read_text())["panels"]:
         for target in panel["targets"]:

@@ -66,6 +66,13 @@ struct IncidentObserver: Sendable {
         tracker.add(failure, in: Self.context(surroundings))
     }
 
+    mutating func observe(_ change: NodeAttributeChange, in surroundings: Surroundings) {
+        let prefix = ReplicationRecord.archivingPrefix
+        guard change.name.hasPrefix(prefix), let reason = change.value else { return }
+        let kind = Failure.Kind.archivingFailed(String(change.name.dropFirst(prefix.count)))
+        tracker.add(Failure(kind, on: change.node, reason: reason), in: Self.context(surroundings))
+    }
+
     mutating func dueReports(in surroundings: Surroundings) -> [IncidentReport] {
         tracker.dueReports(in: Self.context(surroundings))
     }

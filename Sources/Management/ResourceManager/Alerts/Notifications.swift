@@ -14,6 +14,7 @@ struct Notifications: Sendable {
         case published(ClusterEvent)
         case reported(ActionReport)
         case delivered(NotificationStep, from: GroupMember)
+        case attributeSet(NodeAttributeChange)
         case groupChanged
         case agentFinished(AgentRunID, AgentOutcome)
         case timerFired
@@ -53,6 +54,7 @@ struct Notifications: Sendable {
         case .configured(let subscriptions): configure(subscriptions)
         case .published(let event): observer?.observe(event, in: surroundings)
         case .reported(let report): observer?.observe(report, in: surroundings)
+        case .attributeSet(let change): observer?.observe(change, in: surroundings)
         case .delivered(let step, let sender): effects = apply(step, from: sender, in: surroundings)
         case .groupChanged:
             for index in steps.indices { steps[index].isSent = false }

@@ -54,6 +54,7 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
         $0.answers(to: request.resource)
     }
     if let database, !request.forces { try requireCaughtUp(node, in: database) }
+    for consequence in database?.advice.consequences(ofSwitchingTo: node) ?? [] { session.console.warning(consequence) }
     let moveSources = status.moveSources(of: request.resource, isPromoted: request.isPromoted)
     if moveSources == [node], !request.forces {
         session.console.note("resource \(request.resource) is already running on \(node)")

@@ -5,21 +5,34 @@ internal import SystemAccess
 
 /// The files of a database on this node. Every access has the rights of the database's user.
 struct DataDirectory {
+    /// Only a server with the password can confirm commits in this node's name. PostgreSQL deletes such a file at every
+    /// start, so no copy or snapshot of this directory has it.
+    static let passwordFile = "base/pgsql_tmp/pgsql_tmp.lockstep"
+
     let path: String
     let user: DatabaseUser
 
-    var passwordFile: String { path + "/lockstep.pgpass" }
     private var labelFile: String { path + "/lockstep.label" }
 
     func contains(_ name: String) -> Bool { (try? user.acting { fileExists("\(path)/\(name)") }) == true }
 
-    /// Does not block on a named pipe, with which the user could make a stop time out, and so have the node fenced.
-    func text(of name: String) -> String? {
-        try? user.acting {
-            String(
-                decoding: try File("\(path)/\(name)", flags: O_RDONLY | O_NONBLOCK).readAll(limit: 1 << 20),
-                as: UTF8.self)
-        }
+    func text(of name: String) -> String? { user.text(of: absolute(name)) }
+
+    func names(in directory: String) -> [String] {
+        (try? user.acting { Directory.names(in: absolute(directory)) }) ?? []
+    }
+
+    /// Completes a path as the server would.
+    func absolute(_ name: String) -> String { name.hasPrefix("/") ? name : "\(path)/\(name)" }
+
+    var timelines: Timelines { Timelines(directory: self) }
+
+    /// Where `pg_wal` points, if it is a symbolic link.
+    var walDirectory: String? { try? user.acting { linkTarget(wal.path).map { _ in resolvedPath(wal.path) } } }
+
+    /// The directories of the tablespaces outside the data directory.
+    var tablespaces: [String] {
+        names(in: "pg_tblspc").compactMap { name in try? user.acting { linkTarget("\(path)/pg_tblspc/\(name)") } }
     }
 
     var data: LocalData {
@@ -30,7 +43,8 @@ struct DataDirectory {
         let system = start?.count == 8 ? start?.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) } : nil
         return LocalData(
             system: system.flatMap { $0 == 0 ? nil : String($0) },
-            label: text(of: "lockstep.label").flatMap(DataLabel.init), isBackup: contains("backup_label"))
+            label: text(of: "lockstep.label").flatMap(DataLabel.init), isBackup: contains("backup_label"),
+            timeline: timelines.latest)
     }
 
     /// Durably writes the label, or removes it.
@@ -85,38 +99,33 @@ struct DataDirectory {
         }
     }
 
-    /// Overrides `restore_command` with a last line, or removes that line. A diverged server would refuse to start if it
-    /// found the primary's timeline in the archive, but a promotion needs the archive to choose an unused timeline.
-    ///
-    /// - Returns: Whether the file has changed.
-    @discardableResult
-    func setArchiveHidden(_ isHidden: Bool) throws -> Bool {
-        let (name, line) = ("postgresql.auto.conf", "restore_command = '' # until Lockstep has checked this standby\n")
-        guard let old = text(of: name), old.contains(line) != isHidden else { return false }
+    /// Returns the settings that make commits wait for some standbys. The subscribers of failover slots wait for them too,
+    /// and so never have a change that the next primary lacks.
+    func settings(awaiting awaited: AwaitedStandbys) -> [String: String] {
+        var values = ["synchronous_standby_names": awaited.setting]
+        if text(of: "PG_VERSION").flatMap({ Int(trimmed($0)) }) ?? 0 >= 17 {
+            values["synchronized_standby_slots"] = awaited.nodes.map(ReplicationSlot.name).joined(separator: ",")
+        }
+        return values
+    }
+
+    /// Stores the password for the connections of the running server. Returns whether that was necessary.
+    func store(password: String) throws -> Bool {
+        let escaped = password.replacing("\\", with: "\\\\").replacing(":", with: "\\:")
+        let line = "*:*:*:\(DatabaseSettings.replicationRole):\(escaped)\n"
+        guard text(of: Self.passwordFile) != line else { return false }
         try user.acting {
-            try Self.replace("\(path)/\(name)", with: isHidden ? old + line : old.replacing(line, with: ""))
+            let file = absolute(Self.passwordFile)
+            // Tools that back up as a member of the group must be able to list it.
+            mkdir(parentDirectory(of: file), 0o750)
+            try File.replace(file, with: Array(line.utf8), permissions: .exactly(0o600), isDurable: false)
         }
         return true
     }
 
-    /// Stores the password for the server's own connections, which keeps it out of `primary_conninfo`.
-    func store(password: String) throws {
-        let escaped = password.replacing("\\", with: "\\\\").replacing(":", with: "\\:")
-        let line = "*:*:*:\(DatabaseSettings.replicationRole):\(escaped)\n"
-        guard text(of: "lockstep.pgpass") != line else { return }
-        try user.acting { try File.replace(passwordFile, with: Array(line.utf8), permissions: .exactly(0o600)) }
-    }
-
-    /// The former data directories that were moved aside.
-    var formerDirectories: [String] {
-        let parent = parentDirectory(of: path)
-        let names = (try? user.acting { Directory.names(in: parent) }) ?? []
-        return names.map { normalizedPath("\(parent)/\($0)") }.filter { $0.hasPrefix(path + ".old-") }
-    }
-
     /// Whether files are gone without which no client can connect to any database in the default tablespace.
     var hasLostFiles: Bool {
-        let databases = (try? user.acting { Directory.names(in: path + "/base") }) ?? []
+        let databases = names(in: "base")
         return !["global/pg_control", "global/pg_filenode.map"].allSatisfy(contains)
             || !databases.contains { contains("base/\($0)/PG_VERSION") }
     }
@@ -138,6 +147,9 @@ struct DataDirectory {
 }
 
 func parentDirectory(of path: String) -> String { "/" + path.split(separator: "/").dropLast().joined(separator: "/") }
+
+/// Like access(2), but for the effective user.
+func isAccessible(_ path: String, _ mode: Int32) -> Bool { faccessat(AT_FDCWD, path, mode, AT_EACCESS) == 0 }
 
 /// Returns the bytes that a user other than root can still write where a path is or would be.
 func freeSpace(at path: String) -> UInt64? {

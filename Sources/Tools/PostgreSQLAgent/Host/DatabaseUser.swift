@@ -25,6 +25,7 @@ struct DatabaseUser {
         }
     }
 
+    var name: String { account.name }
     var home: String { getpwuid(account.number).map { String(cString: $0.pointee.pw_dir) } ?? "/" }
 
     func owns(_ path: String) -> Bool {
@@ -43,10 +44,18 @@ struct DatabaseUser {
         return try work()
     }
 
+    /// Reads a small file. It does not block on a named pipe, with which the user could make a stop time out, and so have
+    /// the node fenced.
+    func text(of path: String) -> String? {
+        try? acting {
+            String(decoding: try File(path, flags: O_RDONLY | O_NONBLOCK).readAll(limit: 1 << 20), as: UTF8.self)
+        }
+    }
+
     /// Returns a program that runs as the user, and ends with this process. Start it outside `acting`.
-    func process(_ program: String, _ arguments: [String], variables: [String] = []) -> Subprocess {
-        let environment = ["PATH=" + AgentInvocation.standardPath, "HOME=" + home, "USER=" + account.name]
-        var process = Subprocess(program, arguments, environment: environment + variables, mode: .supervised)
+    func process(_ program: String, _ arguments: [String], variables: [String: String] = [:]) -> Subprocess {
+        let environment = ["PATH": AgentInvocation.standardPath, "HOME": home, "USER": name].merging(variables) { $1 }
+        var process = Subprocess(program, arguments, environment: environment.map { "\($0)=\($1)" }, mode: .supervised)
         if switches { process.account = (account.number, account.primaryGroup) }
         (process.keepsGroups, process.input, process.output, process.errorOutput) = (true, .null, .null, .null)
         return process

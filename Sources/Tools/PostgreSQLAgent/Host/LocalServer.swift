@@ -14,6 +14,7 @@ struct LocalServer {
         let id: Int32
         let port: UInt16?
         let socketDirectory: String
+        let isStopping: Bool
     }
 
     /// The settings that a standby may not have lower than its primary, with their names in `pg_controldata`.
@@ -24,6 +25,8 @@ struct LocalServer {
     ]
     /// How long a primary that has written its last checkpoint may wait for standbys and the archiver.
     private static let farewellLimit = Duration.seconds(10)
+    /// How long a shutdown may wait for other clients to confirm its last WAL.
+    private static let subscriberLimit = Duration.milliseconds(250)
 
     let settings: DatabaseSettings
     let directory: DataDirectory
@@ -36,14 +39,15 @@ struct LocalServer {
 
     // MARK: - Programs
 
-    func program(_ name: String, _ arguments: [String], variables: [String] = []) -> Subprocess {
-        user.process("\(settings.binDirectory)/\(name)", arguments, variables: ["LC_ALL=C"] + variables)
+    func program(_ name: String, _ arguments: [String], variables: [String: String] = [:]) -> Subprocess {
+        let all = environment.merging(variables) { $1 }.merging(["LC_ALL": "C"]) { $1 }
+        return user.process("\(settings.binDirectory)/\(name)", arguments, variables: all)
     }
 
     /// Runs one of PostgreSQL's programs, and returns its output.
     func output(of name: String, _ arguments: [String]) throws -> String {
         let result = try program(name, arguments).capture(includingErrors: true, timeout: .seconds(40), limit: 1 << 20)
-        let text = trimmed(String(decoding: result.output, as: UTF8.self))
+        let text = String(String(decoding: result.output, as: UTF8.self).dropLast())
         guard result.termination == .exited(0) else { throw databaseFailure("\(name) failed: \(text)") }
         return text
     }
@@ -62,19 +66,14 @@ struct LocalServer {
         return release
     }
 
-    /// Returns the fields that `pg_controldata` prints.
-    func controlData() throws -> [String: String] {
-        try output(of: "pg_controldata", [directory.path]).split(separator: "\n").reduce(into: [:]) { fields, line in
-            let parts = line.split(separator: ":", maxSplits: 1).map { trimmed(String($0)) }
-            if parts.count == 2 { fields[parts[0]] = parts[1] }
-        }
-    }
+    func controlData() throws -> ControlData { ControlData(text: try output(of: "pg_controldata", [directory.path])) }
 
     /// Returns the value that the configuration files give a setting.
     func configured(_ name: String) throws -> String {
         let text = try output(
             of: "postgres", ["-C", name, "-D", directory.path, "--config-file=" + settings.configFile])
-        return String(text.split(separator: "\n").last ?? "")
+        // Warnings may precede the value.
+        return String(text.split(separator: "\n", omittingEmptySubsequences: false).last ?? "")
     }
 
     /// Appends a line to the server's log, where an administrator sees it next to its effects.
@@ -107,7 +106,8 @@ struct LocalServer {
         guard let id = lines.first.flatMap({ Int32($0) }), ProcessStatus(id).map(owns) == true else { return nil }
         return Postmaster(
             id: id, port: lines.count > 4 ? UInt16(lines[3]) : nil,
-            socketDirectory: lines.count > 4 ? String(lines[4]) : "")
+            socketDirectory: lines.count > 4 ? String(lines[4]) : "",
+            isStopping: lines.count > 7 && lines[7] == "stopping")
     }
 
     /// All of the server's processes, including those that have outlived its postmaster.
@@ -125,6 +125,12 @@ struct LocalServer {
     var hasLostSharedMemory: Bool {
         guard let postmaster, let maps = try? File.readText("/proc/\(postmaster.id)/maps") else { return false }
         return maps.split(separator: "\n").contains { $0.contains("/PostgreSQL.") && $0.hasSuffix("(deleted)") }
+    }
+
+    /// For a standby, whether it lacks the `ServerOptions`.
+    var wasStartedByHand: Bool {
+        let words = postmaster.map { procStrings("/proc/\($0.id)/cmdline") } ?? []
+        return !words.isEmpty && !words.contains { $0.elementsEqual("recovery_end_command=".utf8) }
     }
 
     func reload() { if let postmaster { kill(postmaster.id, SIGHUP) } }
@@ -150,13 +156,18 @@ struct LocalServer {
     /// Connects as the superuser, by peer authentication.
     ///
     /// - Parameter isReplication: Whether the connection also takes replication commands.
-    func connect(isReplication: Bool = false, timeout: Duration = .seconds(2)) throws -> SQLConnection {
-        let address = try address(timeout: timeout).adding(["replication": isReplication ? "database" : "false"])
+    func connect(database: String = "postgres", isReplication: Bool = false, timeout: Duration = .seconds(2)) throws
+        -> SQLConnection
+    {
+        let address = try address(timeout: timeout).adding([
+            "dbname": database, "replication": isReplication ? "database" : "false",
+        ])
         let began = Instant.now()
         do { return try user.acting { try SQLConnection(address) } } catch {
             // Applications can use up all ordinary connections, but not those for replication.
             guard !isReplication, Instant.now() - began < .seconds(1), ping() == PQPING_OK,
-                let spare = try? connect(isReplication: true)
+                !concernsEveryone(reason(for: error)),
+                let spare = try? connect(database: database, isReplication: true)
             else { throw error }
             return spare
         }
@@ -167,23 +178,45 @@ struct LocalServer {
         return (try? user.acting { try SQLConnection.ping(address) }) ?? PQPING_NO_ATTEMPT
     }
 
+    /// Returns why `connect` has failed with a message.
+    func refusal(with message: String) -> Refusal {
+        if postmaster?.isStopping == true { return .shuttingDown }
+        if directory.isStandby || processes.contains(where: { $0.activity.first == "startup" }) { return .recovering }
+        return [PQPING_OK, PQPING_NO_ATTEMPT].contains(ping()) && !concernsEveryone(message) ? .ofAgent : .ofEveryone
+    }
+
+    /// Returns whether an error names something that every session loads. The rest of it may be in any language.
+    private func concernsEveryone(_ message: String) -> Bool {
+        let libraries = ((try? configured("session_preload_libraries")) ?? "").split { ", \"".contains($0) }
+        return message.contains("global/")
+            || libraries.contains { message.contains("\"\($0)\"") || message.contains("\($0).so") }
+    }
+
     // MARK: - Starting and stopping
 
     /// Returns the limits that the configuration has lower than the last primary had them, with the primary's values.
     func raisedLimits() throws -> [String: Int] {
         let control = try controlData()
         return try Self.limits.reduce(into: [:]) { raised, limit in
-            let needed = control["\(limit.value) setting"].flatMap { Int($0) } ?? 0
+            let needed = Int(control.setting(limit.value)) ?? 0
             if try Int(configured(limit.key)) ?? 0 < needed { raised[limit.key] = needed }
         }
     }
 
-    /// Returns the `pg_ctl` that starts the server. It exits when the server accepts connections or has failed.
+    /// Starts the server, and waits until it accepts connections.
+    func start(overrides: [String: String] = [:], variables: [String: String] = [:], within limit: Duration) throws {
+        let starter = try launch(overrides: overrides, variables: variables)
+        guard waitUntil(within: limit, { starter.poll() != nil }), starter.poll() == true else {
+            throw databaseFailure("PostgreSQL did not start: \(lastError ?? starter.failure)")
+        }
+    }
+
+    /// Runs the `pg_ctl` that starts the server. It exits when the server accepts connections or has failed.
     ///
     /// - Parameters:
-    ///   - overrides: Settings as `NAME=VALUE`, which stay out of the files, and so out of backups.
+    ///   - overrides: Settings for the command line.
     ///   - variables: Additions to the server's environment.
-    func starter(overrides: [String] = [], variables: [String]) throws -> Subprocess {
+    func launch(overrides: [String: String] = [:], variables: [String: String]) throws -> BackgroundProgram {
         try stop(within: .zero)
         try user.createDirectory(parentDirectory(of: settings.logFile))
         for path in try configured("unix_socket_directories").split(separator: ",").map({ trimmed(String($0)) })
@@ -191,20 +224,45 @@ struct LocalServer {
             // Without systemd, nothing recreates it after a reboot.
             if ["/run/postgresql", "/var/run/postgresql"].contains(path) { try user.createDirectory(path) }
         }
-        // A recovery target that was left in the configuration must not end in a promotion, or in one that skips WAL.
-        let options =
-            [
-                "config_file=" + settings.configFile, "data_directory=" + directory.path, "hot_standby=on",
-                "recovery_target_action=shutdown",
-            ] + overrides
-            + (directory.isStandby ? try raisedLimits().map { "\($0.key)=\($0.value)" }.sorted() : [])
+        var options = overrides.merging(["config_file": settings.configFile, "data_directory": directory.path]) { $1 }
+        let adjustment = "/proc/self/oom_score_adj"
+        var environment = environment.merging(variables) { $1 }.merging(["PG_OOM_ADJUST_FILE": adjustment]) { own, _ in
+            own
+        }
+        if settings.debianInstance != nil, environment["LANG"] == nil {
+            environment["LANG"] = try configured("lc_messages")
+        }
+        if directory.isStandby { options.merge(try raisedLimits().mapValues(String.init)) { $1 } }
         let arguments = [
             "start", "--silent", "--timeout=1000000", "--pgdata=" + directory.path, "--log=" + settings.logFile,
-            "--options=" + options.map { "-c " + shellWord($0) }.joined(separator: " "),
+            "--options=" + options.map { "-c " + shellWord("\($0)=\($1)") }.sorted().joined(separator: " "),
         ]
-        var process = user.process(settings.binDirectory + "/pg_ctl", arguments, variables: variables)
-        process.errorOutput = .inherited
-        return process
+        // As under the distributions' units, the OOM killer should pick a backend, and not the postmaster.
+        try? File(adjustment, flags: O_WRONLY).write(Array("-900".utf8))
+        defer { try? File(adjustment, flags: O_WRONLY).write(Array("0".utf8)) }
+        return try BackgroundProgram(user.process(settings.binDirectory + "/pg_ctl", arguments, variables: environment))
+    }
+
+    /// Requests a fast shutdown, and waits until that has finished, or only waits for a standby or the archiver.
+    func shutDownFast(within limit: Duration) {
+        guard let id = postmaster?.id else { return }
+        var (deadline, nextLook) = (Instant.now() + limit, Instant.now() + .seconds(1))
+        var nextDisconnection = Instant.now() + Self.subscriberLimit
+        for signal in [SIGINT, SIGCONT] { kill(id, signal) }
+        _ = waitUntil(within: limit) {
+            if nextDisconnection <= .now() {
+                // A sender whose socket is full needs a second signal.
+                for process in processes where process.isForeignSender { kill(process.id, SIGTERM) }
+                nextDisconnection = .now() + Self.subscriberLimit
+            }
+            if nextLook <= .now() {
+                if (try? controlData())?.isShutDown == true {
+                    deadline = min(deadline, .now() + Self.farewellLimit)
+                }
+                nextLook = .now() + .seconds(1)
+            }
+            return ProcessStatus(id)?.hasExited ?? true || deadline <= .now()
+        }
     }
 
     /// Ends all of the server's processes: by a fast shutdown for up to `limit`, then an immediate one, then SIGKILL.
@@ -216,16 +274,7 @@ struct LocalServer {
         defer { _ = unit.map { runShellLine("timeout 60 systemctl stop \"$1\" >/dev/null 2>&1", $0) } }
         if let id = postmaster?.id {
             let hasExited = { ProcessStatus(id)?.hasExited ?? true }
-            var (deadline, nextLook) = (Instant.now() + limit, Instant.now() + .seconds(1))
-            for signal in [SIGINT, SIGCONT] { kill(id, signal) }
-            _ = waitUntil(within: limit) {
-                if nextLook <= .now() {
-                    let isWritten = (try? controlData())?["Database cluster state"]?.hasPrefix("shut down") == true
-                    if isWritten { deadline = min(deadline, .now() + Self.farewellLimit) }
-                    nextLook = .now() + .seconds(1)
-                }
-                return hasExited() || deadline <= .now()
-            }
+            shutDownFast(within: limit)
             if !hasExited() {
                 log("the fast shutdown has not finished; requesting an immediate one")
                 kill(id, SIGQUIT)
@@ -255,6 +304,20 @@ struct LocalServer {
             }
             unlink(directory.path + "/postmaster.pid")
         }
+    }
+}
+
+extension ProcessStatus {
+    /// The words of a PostgreSQL process's title after its prefixes, as in `startup recovering 0000…`.
+    var activity: [Substring] {
+        let title = procStrings("/proc/\(id)/cmdline").first.map { String(decoding: $0, as: UTF8.self) } ?? ""
+        return title.split(separator: ": ", maxSplits: 2).last?.split(separator: " ") ?? []
+    }
+
+    /// Whether it sends WAL to anything other than a node of the cluster.
+    fileprivate var isForeignSender: Bool {
+        let words = activity
+        return words.first == "walsender" && words.dropFirst().first != DatabaseSettings.replicationRole[...]
     }
 }
 

@@ -12,12 +12,6 @@ struct PeerAccess {
 
     init(_ session: Session) throws(CommandFailure) { nodes = try LocalCorosyncConfiguration(session).settings.nodes }
 
-    /// Returns the name of a node's replication slot, which may only have lowercase letters, digits and underscores.
-    static func slot(of node: String) -> String {
-        String(
-            ("lockstep_" + node.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" }).prefix(63))
-    }
-
     /// Returns the connection string for another node's server. libpq tries the links in order.
     func address(of node: String, port: UInt16) -> ConnectionString {
         // A node without a name in corosync.conf goes by its host name.
@@ -25,7 +19,8 @@ struct PeerAccess {
         // The timeouts end a connection to a node that has lost power.
         return ConnectionString([
             "host": hosts.joined(separator: ","), "port": String(port), "user": DatabaseSettings.replicationRole,
-            "connect_timeout": "3", "keepalives_idle": "3", "keepalives_interval": "1", "tcp_user_timeout": "10000",
+            "dbname": "postgres", "connect_timeout": "3", "keepalives_idle": "3", "keepalives_interval": "1",
+            "tcp_user_timeout": "10000",
         ])
     }
 
@@ -33,19 +28,27 @@ struct PeerAccess {
     /// all nodes.
     ///
     /// - Returns: Whether the file has changed.
-    func admitPeers(in file: String, as user: DatabaseUser) throws -> Bool {
+    func admitPeers(in file: String, hasTLS: Bool, as user: DatabaseUser) throws -> Bool {
         let addresses = try nodes.flatMap(\.addresses).flatMap {
             try HostAddress.all(of: $0.address).compactMap(\.text)
         }
-        let own = addresses.uniqued.sorted().map { address in
-            "host replication,postgres \(DatabaseSettings.replicationRole) \(address.prefix { $0 != "%" })/"
-                + "\(address.contains(":") ? 128 : 32) scram-sha-256 \(Self.marker)"
-        }
-        return try user.acting {
+        return try Self.admit(addresses, in: file, hasTLS: hasTLS, as: user)
+    }
+
+    /// Admits exactly these addresses. If any of the administrator's rules insists on TLS, so do these.
+    static func admit(_ addresses: [String], in file: String, hasTLS: Bool, as user: DatabaseUser) throws -> Bool {
+        try user.acting {
             let old = try File.readText(file).split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-            guard old.filter({ $0.hasSuffix(Self.marker) }) != own else { return false }
-            let new = own + old.filter { !$0.hasSuffix(Self.marker) }
-            try File.replace(file, with: Array(new.joined(separator: "\n").utf8))
+            let others = old.filter { !$0.hasSuffix(marker) }
+            let needsTLS =
+                hasTLS
+                && others.contains { ["hostssl", "hostnossl", "include"].contains(where: trimmed($0).hasPrefix) }
+            let own = addresses.uniqued.sorted().map { address in
+                "\(needsTLS ? "hostssl" : "host") replication,postgres \(DatabaseSettings.replicationRole) \(address.prefix { $0 != "%" })/"
+                    + "\(address.contains(":") ? 128 : 32) scram-sha-256 \(marker)"
+            }
+            guard old.filter({ $0.hasSuffix(marker) }) != own else { return false }
+            try File.replace(file, with: Array((own + others).joined(separator: "\n").utf8))
             return true
         }
     }

@@ -15,6 +15,8 @@ final class Keeper {
 
     private let node: DatabaseNode
     private let standby: StandbyDuty
+    private let archive: ArchiveDuty
+    private var settings = SettingsWatch()
     private var primary: PrimaryDuty?
     private var connection: SQLConnection?
     private var events: EventStream?
@@ -26,14 +28,13 @@ final class Keeper {
     /// What is wrong with the configuration files, which the next start would read.
     private var mistake: String?
     private var nextInspection = Instant.now() + .seconds(2)
-    private var configurationTime: String?
     private var hasSeenCrash = false
     private var nextDetails = Instant.origin
     private var nextAdmission = Instant.origin
 
     init(_ node: DatabaseNode) {
         self.node = node
-        standby = StandbyDuty(node)
+        (standby, archive) = (StandbyDuty(node), ArchiveDuty(node.server))
     }
 
     func run() {
@@ -78,20 +79,36 @@ final class Keeper {
             condition.readersScore = previous.state == .primary ? 1 : nil
         }
         let isNews = condition.report != lastReport
-        if isNews || primary?.isBusy == true { pause = Self.pauses.lowerBound }
+        let isArchiving = archive.look(connection, state, &condition.details)
+        if isNews || isArchiving || primary?.isBusy == true { pause = Self.pauses.lowerBound }
         lastReport = condition.report
-        let hasOtherStandbys = Set(condition.details.lag.keys) != Set(state.details(of: state.facts.node).lag.keys)
+        let published = state.details(of: state.facts.node)
+        let hasOtherStandbys =
+            Set(condition.details.lag.keys) != Set(published.lag.keys) || condition.details.awaited != published.awaited
         let includesDetails = isNews || hasOtherStandbys || nextDetails <= .now()
         if includesDetails {
             nextDetails = .now() + .milliseconds(900)
             condition.details.formerDirectories = node.directory.formerDirectories
+            condition.details.strandedWAL = condition.details.formerDirectories.filter {
+                !DataDirectory(path: $0, user: node.server.user).wal.waiting.isEmpty
+            }
+            condition.details.walDirectory = node.directory.walDirectory
+            condition.details.settings = connection.map { _ in settings.report }
         }
         try node.publish(condition, state, includesDetails: includesDetails)
     }
 
     /// Does what is due, and returns the node's condition, or `nil` if the published one should stay.
     private func look(_ state: DatabaseState, _ data: LocalData) throws -> NodeCondition? {
-        let isRunning = node.server.postmaster != nil
+        let postmaster = node.server.postmaster
+        let isRunning = postmaster != nil
+        if postmaster?.isStopping == true {
+            // A smart shutdown would wait for this connection, and refuse all clients meanwhile.
+            (connection, primary) = (nil, nil)
+            hasSeenCrash = node.keeper.phase == .serving && !state.facts.isUnmanaged
+            guard state.facts.isUnmanaged else { return nil }
+            return NodeCondition(node.directory.isStandby ? .stopped : .primary, because: "it is shutting down")
+        }
         if !isRunning { connection = nil } else if connection == nil { connection = connect() }
         guard let connection else {
             (primary, mistake) = (nil, nil)
@@ -111,16 +128,18 @@ final class Keeper {
         }
         node.keeper.noteServing()
         if nextAdmission <= .now() { try admitPeers(connection) }
-        let loaded = try connection.row("SELECT pg_conf_load_time()")[0]
-        if loaded != configurationTime { nextInspection = min(nextInspection, .now() + .seconds(2)) }
-        configurationTime = loaded
-        if nextInspection <= .now() { inspectConfiguration() }
+        if try settings.update(connection, node.directory) {
+            nextInspection = min(nextInspection, .now() + .seconds(2))
+        }
+        let isDue = nextInspection <= .now()
+        if isDue { inspectConfiguration() }
         guard let timeline = try connection.primaryTimeline() else {
             primary = nil
             let condition = try standby.look(connection, state, data)
             if standby.hasStoppedServer { self.connection = nil }
             return condition
         }
+        if isDue { try archive.askForTimelines(with: settings.restoreCommand, after: timeline, connection, state) }
         let duty = primary ?? PrimaryDuty(node)
         primary = duty
         return try duty.look(connection, timeline: timeline, state, data)
@@ -153,9 +172,12 @@ final class Keeper {
     /// Nodes and links come and go, and someone may replace `pg_hba.conf`.
     private func admitPeers(_ connection: SQLConnection) throws {
         nextAdmission = .now() + .seconds(10)
-        let file = try connection.row("SHOW hba_file")[0]
+        let row = try connection.row("SELECT current_setting('hba_file'), current_setting('ssl')")
+        let file = row[0]
         do {
-            if try PeerAccess(node.session).admitPeers(in: file, as: node.server.user) { node.server.reload() }
+            if try PeerAccess(node.session).admitPeers(in: file, hasTLS: row[1] == "on", as: node.server.user) {
+                node.server.reload()
+            }
         } catch {
             node.server.log("cannot admit the other nodes in \(file): \(reason(for: error))")
             nextAdmission = .now() + .seconds(300)
@@ -190,5 +212,5 @@ final class Keeper {
 
 extension KeeperProcess {
     /// Notes that the server is up, even if it was started by hand.
-    func noteServing() { if phase == .preparing { phase = .serving } }
+    func noteServing() { if phase == .preparing { (phase, hasFailedToResume) = (.serving, false) } }
 }

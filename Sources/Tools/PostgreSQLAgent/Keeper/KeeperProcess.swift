@@ -1,4 +1,5 @@
 internal import ClusterSession
+internal import ClusterTypes
 internal import CommandLineSupport
 internal import Glibc
 internal import SystemAccess
@@ -46,6 +47,18 @@ struct KeeperProcess {
     var isRebuildRequested: Bool {
         get { read("rebuild") != nil }
         nonmutating set { write("rebuild", newValue ? "" : nil) }
+    }
+
+    /// Whether the last attempt to start the server as a primary has failed, so that any standby should come first.
+    var hasFailedToResume: Bool {
+        get { read("resumption") != nil }
+        nonmutating set { write("resumption", newValue ? "" : nil) }
+    }
+
+    /// Since when every monitor has found the server refusing all clients.
+    var refusingSince: Instant? {
+        get { read("refusal").flatMap { Int64($0) }.map(Instant.init(nanoseconds:)) }
+        nonmutating set { write("refusal", newValue?.nanoseconds.description) }
     }
 
     /// The data directory that the last keeper was given. The parameter may have changed since.

@@ -21,7 +21,9 @@ final class PrimaryDuty {
     private var proof = Proof.none
     private var verifiedSetting: AwaitedStandbys?
     private var isPrepared = false
-    private var pending = PendingSettings()
+    /// The standbys that must leave the record, because another connection has confirmed commits.
+    private var impersonated: Set<String> = []
+    private var lastImpostor: (name: String, time: Instant)?
     /// Whether the last look has changed something, so that the next one should follow soon.
     private(set) var isBusy = false
 
@@ -33,7 +35,7 @@ final class PrimaryDuty {
     /// Returns the statement that ends the replication connections of all nodes but some.
     static func disconnection(ofAllBut nodes: [String]) -> String {
         "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE active AND slot_name LIKE 'lockstep\\_%' "
-            + "AND slot_name <> ALL (ARRAY[\(nodes.map { sqlLiteral(PeerAccess.slot(of: $0)) }.joined(separator: ", "))]::name[])"
+            + "AND slot_name <> ALL (ARRAY[\(nodes.map { sqlLiteral(ReplicationSlot.name(of: $0)) }.joined(separator: ", "))]::name[])"
     }
 
     func look(_ connection: SQLConnection, timeline: UInt32, _ state: DatabaseState, _ data: LocalData) throws
@@ -42,24 +44,36 @@ final class PrimaryDuty {
         let facts = state.facts
         var condition = node.primaryCondition(state, data, timeline: timeline)
         isBusy = false
-        guard let record = facts.record, condition.score != nil else { return condition }
+        guard let record = facts.record else { return condition }
         guard record.primary == facts.node else {
             // An administrator has switched over by hand. The other copies will be rewound or replaced if they must.
-            guard facts.isUnmanaged, facts.runningPrimary == nil, facts.mayRecord else { return condition }
-            try carryOut(facts.promotion(policy: node.policy), connection, state)
+            var before = data
+            before.timeline = node.directory.timelines.fork?.timeline ?? 0
+            if facts.isUnmanaged, facts.runningPrimary == nil, facts.mayRecord,
+                facts.obstacle(data: before, position: .max, policy: node.policy) == nil
+            {
+                try carryOut(facts.adoption(on: timeline, policy: node.policy), connection, state)
+            }
             return condition
         }
-        if var label = data.label, label.timeline != timeline {
+        guard data.label?.written?.admits(timeline: timeline) != false else {
             // A primary on another timeline than the cluster gave it was restored by hand.
-            let isOurs = label.timeline == nil
-            label.timeline = timeline
-            try node.directory.setLabel(isOurs ? label : nil)
-            guard isOurs else { return condition }
+            try node.directory.setLabel(nil)
+            return condition
         }
+        guard condition.score != nil else { return condition }
         if !isPrepared { try prepare(connection, state, record) }
-        let view = try view(connection, state, lag: &condition.details.lag)
-        condition.details.pendingSettings = try pending.names(connection)
-        try limitSlots(connection, state, record)
+        guard record.timelines.last == timeline else {
+            if facts.hasLatestRecord, facts.mayRecord {
+                try carryOut(facts.adoption(on: timeline, policy: node.policy), connection, state)
+            }
+            return condition
+        }
+        let (view, impostors) = try view(connection, state, &condition.details)
+        // They go only after the record has been corrected, because they are the evidence if this process is killed.
+        defer { disconnect(impostors, connection) }
+        condition.details.impostor = lastImpostor.flatMap { Instant.now() - $0.time < .seconds(60) ? $0.name : nil }
+        try limitSlots(connection, state, record, &condition.details)
         do {
             try carryOut(standbys.steps(view, facts, at: .now()), connection, state)
         } catch {
@@ -72,16 +86,11 @@ final class PrimaryDuty {
 
     // MARK: - Synchronous replication
 
-    private func view(_ connection: SQLConnection, _ state: DatabaseState, lag: inout [String: UInt64]) throws
-        -> PrimaryView
+    private func view(_ connection: SQLConnection, _ state: DatabaseState, _ details: inout NodeDetails) throws
+        -> (view: PrimaryView, impostors: [WALSender])
     {
         if case .running(let other) = proof, try other.result(within: .zero) != nil { proof = .checkpointerKnows }
-        // The slot tells a node's server from any other client that has its name.
-        let rows = try connection.query(
-            """
-            SELECT application_name, state, flush_lsn, sync_priority, replay_lsn FROM pg_stat_replication
-            JOIN pg_replication_slots ON active_pid = pid AND slot_name LIKE 'lockstep\\_%'
-            """)
+        let senders = try connection.query(WALSender.query).map { WALSender($0, among: state.nodes) }
         // Reading the position last makes it a barrier for whatever has been verified up to here.
         let row = try connection.row(
             "SELECT pg_current_wal_flush_lsn(), current_setting('synchronous_standby_names'), \(Self.commitsWait), current_setting('synchronous_commit')"
@@ -91,24 +100,54 @@ final class PrimaryDuty {
         }
         let awaited = row[2] == "t" || node.policy.mode == .asynchronous ? AwaitedStandbys(setting: row[1]) : nil
         if awaited != verifiedSetting { proof = .none }
-        var (senders, isVerified) = ([String: PrimaryView.Sender](), false)
-        if case .checkpointerKnows = proof { isVerified = true }
-        // With remote_apply, a standby whose replay is stuck holds up commits too.
-        let progress = row[3] == "remote_apply" ? 4 : 2
-        for row in rows {
-            guard let name = state.nodes.first(where: { $0.prefix(63) == row[0] }) else { continue }
-            senders[name] = .init(isStreaming: row[1] == "streaming", flushed: WALPosition(walText: row[progress]) ?? 0)
-            lag[name] = WALPosition(walText: row[4]).map(position.lead)
-            if Int(row[3]) != awaited?.nodes.firstIndex(of: name).map({ $0 + 1 }) ?? 0 { isVerified = false }
+        var view = PrimaryView(position: position, awaited: awaited, isAwaitedVerified: false, senders: [:])
+        if case .checkpointerKnows = proof { view.isAwaitedVerified = true }
+        for sender in senders {
+            guard let name = sender.node, sender.isGenuine else { continue }
+            // With remote_apply, a standby whose replay is stuck holds up commits too.
+            view.senders[name] = .init(
+                isStreaming: sender.isStreaming,
+                flushed: (row[3] == "remote_apply" ? sender.replayed : sender.flushed) ?? 0)
+            details.lag[name] = sender.replayed.map(position.lead)
+            if sender.priority != awaited?.nodes.firstIndex(of: name).map({ $0 + 1 }) ?? 0 {
+                view.isAwaitedVerified = false
+            }
         }
-        return PrimaryView(position: position, awaited: awaited, isAwaitedVerified: isVerified, senders: senders)
+        let others = senders.filter { !$0.isGenuine }
+        // With "FIRST 2", a second sender of one name takes the place of the other standby.
+        impersonated = impersonated.intersection(state.facts.record?.standbys ?? []).union(
+            others.contains(where: \.confirmsCommits) ? state.nodes : [])
+        view.impersonated = impersonated
+        details.receivers = others.filter { !$0.isOfAgent }.map(\.description)
+        if row[2] == "t" {
+            let absent = awaited?.nodes.filter { view.senders[$0] == nil } ?? []
+            details.awaited =
+                senders.filter(\.confirmsCommits).map(\.description) + absent
+                + (awaited == .blocked ? ["a standby"] : [])
+        } else {
+            details.awaited = []
+        }
+        return (view, others.filter { $0.node != nil })
+    }
+
+    private func disconnect(_ impostors: [WALSender], _ connection: SQLConnection) {
+        for sender in impostors {
+            if lastImpostor?.name != sender.description {
+                node.server.log("disconnecting \(sender.description), which has the name of a standby")
+            }
+            (lastImpostor, isBusy) = ((sender.description, .now()), true)
+            _ = try? connection.query("SELECT pg_terminate_backend(\(sender.process))")
+        }
     }
 
     private static let harmlessWrite = "ALTER ROLE \(DatabaseSettings.replicationRole) SET statement_timeout = 0"
     /// Whether commits wait for the standby's disk, unless a role, a database or a session has opted out.
+    /// A setting for the agent's own role or database hides that of the server, so then the files decide.
     private static let commitsWait = """
-        (current_setting('synchronous_commit') IN ('on', 'remote_apply') OR (SELECT source IN ('user', 'database', 'database user')
-        FROM pg_settings WHERE name = 'synchronous_commit'))
+        (lower(CASE WHEN (current_setting('synchronous_commit') <> 'on' OR EXISTS (SELECT FROM pg_db_role_setting WHERE setconfig::text LIKE '%synchronous_commit=%'))
+        AND (SELECT source IN ('user', 'database', 'database user') FROM pg_settings WHERE name = 'synchronous_commit')
+        THEN coalesce((SELECT setting FROM pg_file_settings WHERE lower(name) = 'synchronous_commit' ORDER BY seqno DESC LIMIT 1), 'on')
+        ELSE current_setting('synchronous_commit') END) IN ('on', 'remote_apply'))
         """
 
     private func carryOut(_ steps: [PrimaryStep], _ connection: SQLConnection, _ state: DatabaseState) throws {
@@ -119,7 +158,7 @@ final class PrimaryDuty {
                 guard node.server.ping() == PQPING_OK else { return }
                 try node.record(record, over: state)
             case .await(let awaited):
-                var values = ["synchronous_standby_names": awaited.setting]
+                var values = node.directory.settings(awaiting: awaited)
                 if node.policy.mode != .asynchronous, try connection.row("SELECT \(Self.commitsWait)")[0] != "t" {
                     node.server.log("setting synchronous_commit to on, because replication is \(node.policy.mode)")
                     values["synchronous_commit"] = "on"
@@ -143,7 +182,7 @@ final class PrimaryDuty {
                 proof = .running(other)
             case .disconnect(let name):
                 try connection.query(Self.disconnection(ofAllBut: state.nodes.filter { $0 != name }))
-            case .promote: break
+            case .promote, .resume: break
             }
             isBusy = true
         }
@@ -176,58 +215,52 @@ final class PrimaryDuty {
         isPrepared = true
     }
 
-    /// Dropping a slot that keeps less would free no file.
-    private static let smallSlot: UInt64 = 64 << 20
-
-    /// Drops a slot once its WAL takes more space than is left. `max_slot_wal_keep_size` would also invalidate the
+    /// Drops a node's slot once its WAL takes more space than is left. `max_slot_wal_keep_size` would also invalidate the
     /// administrator's own slots.
-    private func limitSlots(_ connection: SQLConnection, _ state: DatabaseState, _ record: ReplicationRecord) throws {
-        let free = freeSpace(at: node.directory.path + "/pg_wal") ?? .max
-        let slots = try connection.query(
-            """
-            SELECT slot_name, (pg_current_wal_lsn() - restart_lsn)::bigint, active_pid FROM pg_replication_slots
-            WHERE slot_name LIKE 'lockstep\\_%' AND slot_type = 'physical'
-            """)
-        for slot in slots where !record.standbys.map(PeerAccess.slot).contains(slot[0]) {
-            let (kept, isNeeded) = (UInt64(slot[1]) ?? 0, state.nodes.map(PeerAccess.slot).contains(slot[0]))
-            guard !isNeeded || kept > min(max(free, Self.smallSlot), node.server.settings.slotLimit) else { continue }
+    private func limitSlots(
+        _ connection: SQLConnection, _ state: DatabaseState, _ record: ReplicationRecord, _ details: inout NodeDetails
+    ) throws {
+        let (slots, free) = (try connection.slots(), freeSpace(at: node.directory.wal.path) ?? .max)
+        details.note(slots, free: free)
+        for slot in slots where slot.isOwn && !record.standbys.map(ReplicationSlot.name).contains(slot.name) {
+            let isNeeded = state.nodes.map(ReplicationSlot.name).contains(slot.name)
+            guard !isNeeded || slot.outgrows(free: free) || slot.kept > node.server.settings.slotLimit else { continue }
             node.server.log(
-                "dropping the slot \(slot[0]), which keeps \(kept.sizeText) of WAL; \(free.sizeText) are free")
-            // A connected slot is dropped at the next look.
-            _ = try? connection.query(
-                slot[2].isEmpty
-                    ? "SELECT pg_drop_replication_slot(\(sqlLiteral(slot[0])))"
-                    : "SELECT pg_terminate_backend(\(slot[2]))")
+                "dropping the slot \(slot.name), which keeps \(slot.kept.sizeText) of WAL; \(free.sizeText) are free")
+            connection.drop(slot)
         }
     }
 }
 
-/// The settings that need a restart to take effect. Listing all settings is too slow for every look.
-struct PendingSettings {
-    private var known: (loaded: String, names: [String])?
+/// A row of `pg_stat_replication`.
+struct WALSender {
+    /// A sender that is starting has no slot yet, and confirms nothing.
+    static let query = """
+        SELECT pid, application_name, coalesce(host(client_addr), 'localhost'), usename, slot_name, state, sync_priority, sync_state, flush_lsn, replay_lsn
+        FROM pg_stat_replication LEFT JOIN pg_replication_slots ON active_pid = pid WHERE state NOT IN ('startup', 'backup') ORDER BY 2, 3
+        """
 
-    mutating func names(_ connection: SQLConnection) throws(CommandFailure) -> [String] {
-        let loaded = try connection.row("SELECT pg_conf_load_time()")[0]
-        if let known, known.loaded == loaded { return known.names }
-        // A limit on the command line was raised for the server's time as a standby.
-        let limits = LocalServer.limits.keys.map(sqlLiteral).joined(separator: ", ")
-        let names = try connection.query(
-            "SELECT name FROM pg_settings WHERE pending_restart OR source = 'command line' AND name IN (\(limits))"
-        ).map { $0[0] }
-        known = (loaded, names)
-        return names
-    }
-}
+    let process: String
+    /// The node whose standby it claims to be. PostgreSQL ignores the case of the name.
+    let node: String?
+    /// Whether it is that standby.
+    let isGenuine: Bool
+    let isOfAgent: Bool
+    let isStreaming: Bool
+    let priority: Int
+    let confirmsCommits: Bool
+    let flushed: WALPosition?
+    let replayed: WALPosition?
+    let description: String
 
-extension SQLConnection {
-    /// Creates a node's replication slot, unless it has one that still keeps WAL.
-    func createSlot(of node: String) throws(CommandFailure) {
-        let name = sqlLiteral(PeerAccess.slot(of: node))
-        try query(
-            """
-            SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = \(name) AND wal_status = 'lost';
-            SELECT pg_create_physical_replication_slot(\(name), true)
-            WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = \(name))
-            """)
+    init(_ row: SQLConnection.Row, among nodes: [String]) {
+        let claimed = nodes.first { AwaitedStandbys.applicationName(of: $0).lowercased() == row[1].lowercased() }
+        (process, node, isOfAgent) = (row[0], claimed, row[3] == DatabaseSettings.replicationRole)
+        isGenuine = isOfAgent && claimed.map(ReplicationSlot.name) == row[4]
+        (isStreaming, priority, confirmsCommits) = (
+            row[5] == "streaming", Int(row[6]) ?? 0, ["sync", "quorum"].contains(row[7])
+        )
+        (flushed, replayed) = (WALPosition(walText: row[8]), WALPosition(walText: row[9]))
+        description = isGenuine ? claimed ?? "" : "\(row[1]) at \(row[2])"
     }
 }

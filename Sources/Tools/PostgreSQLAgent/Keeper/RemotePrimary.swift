@@ -9,6 +9,8 @@ struct RemotePrimary {
     /// The connection string, without the password.
     let address: ConnectionString
     let source: StandbyView.Source
+    /// The history file of its timeline.
+    let historyFile: String
     private let connection: SQLConnection
     private let own: String
 
@@ -26,10 +28,15 @@ struct RemotePrimary {
     init?(_ facts: ClusterFacts, _ node: DatabaseNode) throws {
         guard let record = facts.record, let address = try Self.address(facts, node) else { return nil }
         (name, term, self.address, own) = (record.primary, record.term, address, facts.node)
-        let target = address.adding([
-            "password": node.server.settings.password, "dbname": "postgres", "replication": "database",
+        var target = address.adding([
+            "password": node.server.settings.password, "replication": "database",
             "application_name": "lockstep agent",
         ])
+        // The server and PostgreSQL's programs read these variables themselves.
+        for (name, value) in node.server.environment
+        where ["PGSSLMODE", "PGSSLROOTCERT", "PGSSLCERT", "PGSSLKEY"].contains(name) {
+            target = target.adding([name.dropFirst(2).lowercased(): value])
+        }
         connection = try node.server.user.acting { try SQLConnection(target) }
         let identity = try connection.row("IDENTIFY_SYSTEM")
         let wal = try connection.row(
@@ -41,9 +48,9 @@ struct RemotePrimary {
             let position = WALPosition(walText: identity[2]), let high = UInt64(wal[1].prefix(8), radix: 16),
             let segment = UInt64(wal[1].suffix(8), radix: 16), let size = UInt64(wal[2])
         else { throw databaseFailure("the server there is not the primary of this database") }
-        let file = timeline > 1 ? try connection.row("TIMELINE_HISTORY \(timeline)")[1] : ""
+        historyFile = timeline > 1 ? try connection.row("TIMELINE_HISTORY \(timeline)")[1] : ""
         source = StandbyView.Source(
-            history: TimelineHistory(file: file, current: WALPoint(timeline: timeline, position: position)),
+            history: TimelineHistory(file: historyFile, current: WALPoint(timeline: timeline, position: position)),
             oldestPosition: high << 32 &+ segment &* size)
     }
 
@@ -54,7 +61,7 @@ struct RemotePrimary {
         if evicts {
             try connection.query(
                 "SELECT pg_terminate_backend(active_pid, 2000) FROM pg_replication_slots WHERE active AND slot_name = "
-                    + sqlLiteral(PeerAccess.slot(of: own)))
+                    + sqlLiteral(ReplicationSlot.name(of: own)))
         }
         try connection.createSlot(of: own)
     }
@@ -62,11 +69,5 @@ struct RemotePrimary {
     /// Has the primary write its timeline to its control file. Until then, pg_rewind 15 finds nothing to rewind.
     func checkpoint() throws { try connection.query("CHECKPOINT", within: .seconds(3600)) }
 
-    /// Returns the size in bytes and the directory of each tablespace. That of the data directory is empty.
-    func tablespaces() throws -> [(size: UInt64, location: String)] {
-        try connection.query(
-            "SELECT sum(pg_tablespace_size(oid)), pg_tablespace_location(oid) FROM pg_tablespace GROUP BY 2",
-            within: .seconds(600)
-        ).map { (UInt64($0[0]) ?? 0, $0[1]) }
-    }
+    func tablespaces() throws -> [String: UInt64] { try connection.tablespaces(within: .seconds(600)) }
 }

@@ -48,7 +48,10 @@ final class StandbyDuty {
     private var replayTitle: (text: String, since: Instant)?
     /// Since when the server has been running without accepting connections.
     private var closedSince: Instant?
-    private var pending = PendingSettings()
+    private var progress = ReplayProgress()
+    /// What the primary has last reported, once it has.
+    private var primaryDetails: NodeDetails?
+    private lazy var isArchiving = (try? server.configured("archive_mode")) != "off"
     /// Whether the last look has stopped the server.
     private(set) var hasStoppedServer = false
     private var server: LocalServer { node.server }
@@ -59,13 +62,18 @@ final class StandbyDuty {
     func look(_ connection: SQLConnection?, _ state: DatabaseState, _ data: LocalData) throws -> NodeCondition {
         let facts = state.facts
         hasStoppedServer = false
+        primaryDetails = facts.runningPrimary.map(state.details).flatMap { $0.awaited == nil ? nil : $0 }
         if let job { return watch(job, facts) }
         if let condition = watchStart(facts, data) { return condition }
         guard let connection else {
             guard server.postmaster != nil || node.keeper.phase == .preparing else { return NodeCondition(.stopped) }
             closedSince = server.postmaster == nil ? nil : closedSince ?? .now()
             let closedFor = closedSince.map { Instant.now() - $0 } ?? .zero
-            if closedFor > .seconds(1) { try watchReplay(facts) }
+            if closedFor > (data.label?.repair == .rewound ? .zero : .seconds(1)),
+                try saveUnarchivedWAL(.recovering, facts, data)
+            {
+                try watchReplay(facts)
+            }
             var condition = try advance(
                 server.postmaster == nil && starter == nil ? .stopped : .recovering, facts, data)
             // After a transaction with many savepoints, a standby may admit no readers until a primary has written more WAL.
@@ -87,16 +95,23 @@ final class StandbyDuty {
         let replay = try Replay(connection)
         var condition = try condition(of: replay, connection, facts, data)
         guard !hasStoppedServer else { return condition }
-        if facts.record?.holders.contains(facts.node) == true, try node.directory.setArchiveHidden(false) {
-            // The score follows at the next look, when the server has read the file.
-            server.reload()
-            return condition
-        }
         let obstacle = facts.obstacle(data: data, position: replay.position, policy: node.policy)
-        condition.score = condition.report.needsRepair ? nil : facts.score(isPrimary: false, obstacle: obstacle)
-        condition.details.pendingSettings = try pending.names(connection)
+        // A server that was started by hand could still turn to the archive during its promotion.
+        condition.score =
+            condition.report.needsRepair || server.wasStartedByHand
+            ? nil : facts.score(isPrimary: false, obstacle: obstacle)
+        try tendSlots(connection, &condition)
         if condition.score != nil || condition.report.state == .standby {
             condition.readersScore = facts.record?.standbys.contains(facts.node) == true ? 1000 : nil
+        }
+        // An idle server has all but the beginning of a record.
+        progress.note(
+            received: replay.isIdle ? 0 : replay.position, replayed: replay.replayed, isPaused: replay.isPaused,
+            policy: node.policy, at: .now())
+        if progress.isStale, condition.report.state == .standby, facts.runningPrimary != nil {
+            condition.readersScore = nil
+            condition.details.text =
+                "its replay is \(replay.isPaused ? "paused" : "far behind"), so its data is too old for readers"
         }
         if facts.runningPrimary == nil, let obstacle { condition.details.text = obstacle.reason }
         if let shortage = node.directory.shortage { (condition.score, condition.details.text) = (nil, shortage) }
@@ -111,8 +126,9 @@ final class StandbyDuty {
             try stopServer()
             return NodeCondition(.starting)
         }
-        guard server.postmaster.map({ ProcessEnvironment(of: $0.id)["PGAPPNAME"] == facts.node }) ?? true else {
+        guard !server.wasStartedByHand else {
             if facts.isUnmanaged {
+                if try saveUnarchivedWAL(.recovering, facts, data), try pointAtPrimary(facts) { server.reload() }
                 return NodeCondition(
                     .waiting, because: "it was started by hand, and is restarted when the maintenance ends")
             }
@@ -130,7 +146,13 @@ final class StandbyDuty {
         if isSound, let primary = facts.runningPrimary, let timeline = replay.streamedTimeline,
             timeline == facts.reports[primary]?.timeline
         {
-            if previous?.follows != facts.record?.term { try settleIn(connection, facts, data) }
+            // The synchronization of slots connects later, perhaps after the password has changed.
+            _ = try? node.directory.store(password: server.settings.password)
+            if previous?.follows != facts.record?.term {
+                try node.directory.wal.markCompleteFiles(
+                    before: WALPoint(timeline: timeline, position: replay.position), areOwn: false)
+                try settleIn(connection, facts, data)
+            }
             (streaming.report.timeline, attempts) = (timeline, facts.record.map { ($0.term, 1) })
             return streaming
         }
@@ -163,14 +185,49 @@ final class StandbyDuty {
             "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name LIKE 'lockstep\\_%' AND NOT active"
         )
         guard var label = data.label, label.written != nil || label.isAdopted else { return }
-        (label.written, label.timeline, label.isAdopted) = (nil, nil, false)
+        (label.written, label.isAdopted) = (nil, false)
         try node.directory.setLabel(label)
+    }
+
+    /// Has PostgreSQL copy the primary's failover slots, and drops the administrator's slots that are in the way.
+    private func tendSlots(_ connection: SQLConnection, _ condition: inout NodeCondition) throws {
+        let (slots, free) = (try connection.slots(), freeSpace(at: node.directory.wal.path) ?? .max)
+        condition.details.note(slots, free: free)
+        guard condition.report.state == .standby, let others = primaryDetails?.slots else { return }
+        for slot in slots where slot.isInTheWay(free: free, slotsOfPrimary: others) {
+            server.log(
+                "dropping the unused slot \(slot.name), which keeps \(slot.kept.sizeText) of WAL; \(free.sizeText) are free"
+            )
+            connection.drop(slot)
+        }
+        if others.contains(where: { $0.kind == .failover }),
+            try node.directory.configure(["sync_replication_slots": "on", "hot_standby_feedback": "on"])
+        {
+            server.log(
+                "turning on sync_replication_slots and hot_standby_feedback, because the primary has a failover slot")
+            server.reload()
+        }
+    }
+
+    /// Hands the WAL that a former primary has not archived to `ArchiveDuty`. Returns whether none is left, so that the
+    /// node may follow the new primary or be repaired.
+    private func saveUnarchivedWAL(_ stage: StandbyView.Server, _ facts: ClusterFacts, _ data: LocalData) throws -> Bool
+    {
+        guard let record = facts.record, record.primary != facts.node, data.wasPromoted(on: facts.node),
+            data.label?.era == record.version.era, [nil, .missing].contains(data.defect(on: facts.node, for: record)),
+            isArchiving
+        else { return true }
+        let (wal, deadline) = (node.directory.wal, Instant.now() + .seconds(2))
+        if case .idle(let end) = stage { try wal.markCompleteFiles(before: end, areOwn: true) }
+        return try wal.waiting.allSatisfy {
+            try Instant.now() < deadline && wal.handOver($0, to: node.directory.unarchived)
+        }
     }
 
     private func needsHigherLimits(_ connection: SQLConnection) throws -> Bool {
         let control = try server.controlData()
         return try LocalServer.limits.contains { name, field in
-            try Int(connection.row("SHOW \(name)")[0]) ?? 0 < control["\(field) setting"].flatMap { Int($0) } ?? 0
+            try Int(connection.row("SHOW \(name)")[0]) ?? 0 < Int(control.setting(field)) ?? 0
         }
     }
 
@@ -179,6 +236,10 @@ final class StandbyDuty {
     private func advance(_ stage: StandbyView.Server, _ facts: ClusterFacts, _ data: LocalData) throws -> NodeCondition
     {
         if let failure, Instant.now() < failure.retry { return failure.condition }
+        guard try saveUnarchivedWAL(stage, facts, data) else {
+            return NodeCondition(
+                .waiting, because: "it is saving the WAL that it has not archived, as far as there is room")
+        }
         var view = StandbyView(data: data, server: stage, source: nil)
         (view.copyReason, view.isRebuildRequested) = (copyReason, node.keeper.isRebuildRequested)
         var primary: RemotePrimary?
@@ -188,9 +249,14 @@ final class StandbyDuty {
                     .waiting, because: "it cannot connect to \(facts.runningPrimary ?? ""): \(reason(for: error))")
             }
             view.source = primary?.source
+            if let primary, let own = primary.source.history.timelines.last.flatMap(node.directory.timelines.history),
+                own != primary.historyFile
+            {
+                view.copyReason = LocalData.Defect.otherTimeline.reason
+            }
         }
         switch (view.action(in: facts), primary) {
-        case (.start, _): try start(facts, data)
+        case (.start, _): if let condition = try start(facts, data) { return condition }
         case (.follow, let primary?): try follow(primary, facts)
         case (.rewind, let primary?): return try repair(from: primary, copyingBecause: nil, facts)
         case (.copy(let reason), let primary?): return try repair(from: primary, copyingBecause: reason, facts)
@@ -207,24 +273,31 @@ final class StandbyDuty {
 
     // MARK: - Starting
 
-    private func start(_ facts: ClusterFacts, _ data: LocalData) throws {
+    /// Returns a condition if the server stays stopped, because it can continue as the primary.
+    private func start(_ facts: ClusterFacts, _ data: LocalData) throws -> NodeCondition? {
         let hasSuccessor = facts.record?.standbys.contains { facts.reports[$0]?.state == .standby } == true
-        if facts.record?.primary == facts.node, hasSuccessor, Instant.now() - began < Self.courtesy { return }
+        if facts.record?.primary == facts.node, hasSuccessor, Instant.now() - began < Self.courtesy { return nil }
+        if node.canResume(facts, data) {
+            let obstacle = facts.obstacle(data: data, position: .max, policy: node.policy)
+            var condition = NodeCondition(
+                .waiting, because: obstacle?.reason ?? "it was the primary, and starts when it is promoted again")
+            // If it has stopped while a standby ran on, it may have failed.
+            condition.score = facts.score(isPrimary: false, obstacle: obstacle).map {
+                hasSuccessor || node.keeper.hasFailedToResume ? 2 : $0
+            }
+            return condition
+        }
         do {
             try node.markAsStandby(node: facts.node)
-            try node.directory.store(password: server.settings.password)
-            try node.directory.configure(try DatabaseSurvey.missingSettings(server.configured))
-            try node.directory.configure([
-                "synchronous_standby_names": AwaitedStandbys.blocked.setting, "wal_log_hints": "on",
-                "recovery_target_timeline": "latest",
-                "primary_conninfo": data.label?.repair == nil ? "" : try conninfo(facts),
-            ])
-            // The primary knows a standby by its application name. If that were in a file, a restored backup could confirm commits
-            // in this node's name.
-            let overrides = ["primary_slot_name=" + PeerAccess.slot(of: facts.node)]
-            try node.directory.setArchiveHidden(facts.record?.holders.contains(facts.node) != true)
-            starter = try BackgroundProgram(
-                try server.starter(overrides: overrides, variables: node.serverVariables + ["PGAPPNAME=" + facts.node]))
+            try node.directory.timelines.remove(after: data.timeline)
+            var values = try DatabaseSurvey.missingSettings(server.configured)
+            values.merge(node.directory.settings(awaiting: .blocked)) { $1 }
+            (values["wal_log_hints"], values["primary_conninfo"]) = (
+                "on", ""
+            )
+            try node.directory.configure(values)
+            starter = try server.launch(overrides: ServerOptions.ofStandby(in: facts), variables: node.serverVariables)
+            return nil
         } catch {
             node.keeper.phase = .failed(reason: reason(for: error))
             throw error
@@ -258,12 +331,12 @@ final class StandbyDuty {
     private func watchReplay(_ facts: ClusterFacts) throws {
         guard facts.runningPrimary != nil else { return replayTitle = nil }
         if node.directory.hasLostFiles { return copyReason = "files are missing from its data directory" }
-        if try node.directory.configure(["primary_conninfo": try conninfo(facts)]) {
+        if try pointAtPrimary(facts) {
             try? RemotePrimary(facts, node)?.reserveSlot(evicts: true)
             server.reload()
         }
-        let title = server.processes.map(\.title).first {
-            $0.contains("startup recovering") || $0.contains("startup waiting")
+        let title = server.processes.map { $0.activity.joined(separator: " ") }.first {
+            $0.hasPrefix("startup recovering") || $0.hasPrefix("startup waiting")
         }
         guard let title, let known = replayTitle, known.text.suffix(24) == title.suffix(24) else {
             return replayTitle = title.map { ($0, .now()) }
@@ -279,17 +352,25 @@ final class StandbyDuty {
 
     // MARK: - Following
 
-    private func conninfo(_ facts: ClusterFacts) throws -> String {
-        try RemotePrimary.address(facts, node)?.adding(["passfile": node.directory.passwordFile]).text ?? ""
+    /// Gives the running server the primary's address and the password. Returns whether it must reload.
+    private func pointAtPrimary(_ facts: ClusterFacts) throws -> Bool {
+        guard let address = try RemotePrimary.address(facts, node) else { return false }
+        let name = server.wasStartedByHand ? "walreceiver" : AwaitedStandbys.applicationName(of: facts.node)
+        // The empty password overrides one in the server's environment.
+        let target = address.adding(["application_name": name, "passfile": DataDirectory.passwordFile, "password": ""])
+        return try [
+            node.directory.configure(["primary_conninfo": target.text]),
+            node.directory.store(password: server.settings.password),
+        ].contains(true)
     }
 
     private func follow(_ primary: RemotePrimary, _ facts: ClusterFacts) throws {
         let count = attempts?.term == primary.term ? attempts?.count ?? 0 : 0
         attempts = (primary.term, count + 1)
         try primary.reserveSlot(evicts: count == 0)
-        try node.directory.store(password: server.settings.password)
+        try node.directory.timelines.fillGaps(in: primary.source.history.timelines)
         // A reload also ends the server's pause between two attempts.
-        if try node.directory.configure(["primary_conninfo": try conninfo(facts)]) || count < 20 { server.reload() }
+        if try pointAtPrimary(facts) || count < 20 { server.reload() }
     }
 
     // MARK: - Repairing
@@ -298,13 +379,18 @@ final class StandbyDuty {
         -> NodeCondition
     {
         let cause = cause ?? (rewoundIn == primary.term ? "a rewind has not helped" : nil)
+        guard let primaryDetails else { return NodeCondition(.starting) }
         do {
+            try OwnKey(server: server).save()
             if let cause {
                 // A copy that is refused must leave the server alone.
-                _ = try DataCopy(of: node.directory, tablespaces: try primary.tablespaces())
+                let copy = DataCopy(
+                    of: node.directory, tablespaces: try primary.tablespaces(),
+                    walDirectory: primaryDetails.walDirectory)
+                try copy.prepare()
                 server.log("copying the data from \(primary.name), because \(cause)")
                 try stopServer()
-                job = try RepairJob(copying: node, from: primary, as: facts.node)
+                job = try RepairJob(copying: node, to: copy, from: primary, as: facts.node)
             } else {
                 server.log("rewinding, because this node has WAL that \(primary.name) lacks")
                 try stopServer()

@@ -1,5 +1,6 @@
 package import CIBReading
 internal import CommandLineSupport
+internal import ConfigurationLanguage
 internal import Glibc
 package import JSONText
 internal import PostgreSQLRules
@@ -8,89 +9,165 @@ internal import SystemAccess
 /// What a node has where a database is to run.
 package struct DatabaseSurvey {
     /// The system identifier, or `nil` if there is no database.
-    package private(set) var system: String?
-    package private(set) var release = 0
-    package private(set) var isRunning = false
-    package private(set) var isStandby = false
+    package internal(set) var system: String?
+    package internal(set) var release = 0
+    package internal(set) var isRunning = false
+    package internal(set) var isStandby = false
     /// Whether there are tables or databases besides those that `initdb` creates.
-    package private(set) var hasUserData = false
+    package internal(set) var hasUserData = false
     /// The systemd service that has started the server.
-    package private(set) var unit: String?
+    package internal(set) var unit: String?
     /// The latest record that the node has written under an earlier setup.
-    package private(set) var written: ReplicationRecord?
+    package internal(set) var written: ReplicationRecord?
     /// Whether this is a restored backup whose first start would replay the WAL archive.
-    package private(set) var replaysArchive = false
+    package internal(set) var replaysArchive = false
+    /// Whether this is a point-in-time recovery that has not ended. The cluster would replay it beyond its target.
+    package internal(set) var isRecoveringToTarget = false
     /// The position of the latest checkpoint.
-    package private(set) var checkpoint: UInt64 = 0
-    /// The bytes that a copy of this database needs, and those that are free here.
-    package private(set) var neededSpace: UInt64 = 0
-    package private(set) var freeSpace: UInt64 = 0
-    /// The settings that replication needs, as `NAME = VALUE`. All but `wal_keep_size` and `full_page_writes` need a restart.
-    package private(set) var changes: [String] = []
-    package private(set) var warnings: [String] = []
+    package internal(set) var checkpoint: UInt64 = 0
+    package internal(set) var timeline: UInt32 = 1
+    /// The node's TLS key and certificate, if they are in the directory of the configuration.
+    package internal(set) var ownFiles: [String] = []
+    /// The other files and directories there. It is empty unless there are `ownFiles`.
+    package internal(set) var sharedFiles: [String] = []
+    package internal(set) var needs = DatabaseNeeds()
+    /// The settings that replication needs. All but `wal_keep_size` and `full_page_writes` need a restart.
+    package internal(set) var changes: [String: String] = [:]
+    /// The settings on the command line of the running server.
+    package internal(set) var options: [String: String] = [:]
+    /// The names of the variables that the running server has from elsewhere than Debian's tools.
+    package internal(set) var variables: [String] = []
+    package internal(set) var warnings: [String] = []
 
     package var needsRestart: Bool {
-        isRunning
-            && (unit != nil || changes.contains { !$0.hasPrefix("wal_keep_size") && !$0.hasPrefix("full_page_writes") })
+        isRunning && (unit != nil || changes.keys.contains { !["wal_keep_size", "full_page_writes"].contains($0) })
     }
 
-    /// - Parameter nodeCount: If not `nil`, the settings are examined too, for a cluster of this size.
+    /// Describes a node without a database.
+    init() {}
+
+    /// - Parameter nodeCount: If not `nil`, the settings and needs are examined too, for a cluster of this size.
     init(_ server: LocalServer, nodeCount: Int?) throws {
-        let directory = server.directory
+        let (directory, data) = (server.directory, server.directory.data)
         release = try server.release()
         try SQLConnection.loadLibrary()
-        var (own, parent) = (stat(), stat())
-        if lstat(directory.path, &own) == 0, stat(parentDirectory(of: directory.path), &parent) == 0,
-            own.st_mode & S_IFMT != S_IFDIR || own.st_dev != parent.st_dev
-                || (try? server.user.acting { access(parentDirectory(of: directory.path), W_OK) }) != 0
-        {
-            throw databaseFailure(
-                "\(server.settings.user) cannot move \(directory.path) aside for a new copy, because it is a mount point or a link, or "
-                    + "the directory above it is not writable. Put the data in a subdirectory of one that \(server.settings.user) owns"
-            )
+        if let place = server.settings.configurationDirectory {
+            ownFiles = OwnKey(server: server).files.filter { $0.hasPrefix(place + "/") }
+            func entries(_ path: String) -> [String] {
+                guard ownFiles.contains(where: { $0.hasPrefix(path + "/") }) else {
+                    return ownFiles.contains(path) ? [] : [path]
+                }
+                return directory.names(in: path).flatMap { entries("\(path)/\($0)") }
+            }
+            sharedFiles = ownFiles.isEmpty ? [] : entries(place)
         }
-        freeSpace = PostgreSQLAgent.freeSpace(at: parentDirectory(of: directory.path)) ?? 0
-        neededSpace = DataCopy.space(for: 0)
-        system = directory.data.system
+        (system, timeline, written) = (data.system, data.timeline, data.label?.written)
         guard system != nil else { return }
         guard directory.text(of: "PG_VERSION").map(trimmed) == String(release) else {
             throw databaseFailure("\(directory.path) does not belong to PostgreSQL \(release)")
         }
         (isStandby, hasUserData, isRunning) = (directory.isStandby, directory.hasUserData, server.postmaster != nil)
-        unit = server.unit
-        written = directory.data.label?.written
-        replaysArchive = directory.data.isBackup && (try? server.configured("restore_command"))?.isEmpty == false
+        unit = server.controllingUnit
+        replaysArchive = data.isBackup && (try? server.configured("restore_command"))?.isEmpty == false
+        isRecoveringToTarget =
+            directory.contains("recovery.signal")
+            && (!data.isBackup
+                || ["", "_lsn", "_name", "_time", "_xid"].contains {
+                    (try? server.configured("recovery_target" + $0)) != ""
+                })
         let control = try server.controlData()
-        checkpoint = control["Latest checkpoint location"].flatMap { WALPosition(walText: $0) } ?? 0
+        checkpoint = control.checkpoint ?? 0
         guard let nodeCount else { return }
-        guard control["wal_level setting"] != "minimal" else {
+        if !isStandby, data.isBackup || directory.contains("recovery.signal") {
+            throw databaseFailure(
+                "\(directory.path) is a backup that has not been recovered yet. Start PostgreSQL, and let it finish first"
+            )
+        }
+        guard control.setting("wal_level") != "minimal" else {
             throw databaseFailure(
                 "a standby cannot start from data with wal_level = minimal. Set it to replica, and restart PostgreSQL first"
             )
         }
-        let connection: SQLConnection?
-        do { connection = isRunning ? try server.connect() : nil } catch {
+        guard control.timeline == 1 || directory.timelines.history(of: control.timeline) != nil else {
             throw databaseFailure(
-                "the user \(server.settings.user) cannot connect to the database postgres (\(reason(for: error))). Add to pg_hba.conf: "
-                    + "local all \(server.settings.user) peer")
-        }
-        if let size = try connection?.query("SELECT pg_tablespace_size('pg_default')", within: .seconds(30)).first {
-            neededSpace = DataCopy.space(for: UInt64(size[0]) ?? 0)
-        }
-        try examineSettings(hasChecksums: control["Data page checksum version"] != "0", nodeCount: nodeCount) {
-            try connection?.row("SHOW \($0)")[0] ?? server.configured($0)
-        }
-        let slots = (try? server.user.acting { Directory.names(in: directory.path + "/pg_replslot") }) ?? []
-        if case let foreign = slots.filter({ !$0.hasPrefix("lockstep_") }), !foreign.isEmpty {
-            warnings.append(
-                "the cluster uses slots of its own. Drop any of these that only served a node, or they will keep WAL forever: \(foreign.joined(separator: ", "))"
+                "a standby needs \(directory.wal.path)/\(Timelines.fileName(of: control.timeline)). Get it back from the archive"
             )
         }
-        if (try? server.user.acting { linkTarget(directory.path + "/pg_wal") }) != nil {
+        let connection = isRunning ? try examineRunning(server) : nil
+        needs = try DatabaseNeeds(server, connection)
+        // A change that is waiting in the files takes effect at the restart.
+        try examineSettings(hasChecksums: control.hasChecksums, nodeCount: nodeCount) { [options] in
+            try options[$0] ?? server.configured($0)
+        }
+        if let connection {
+            try examineSettings(hasChecksums: control.hasChecksums, nodeCount: nodeCount) {
+                try connection.row("SHOW \($0)")[0]
+            }
+        }
+        if !isRunning, server.settings.debianInstance == nil {
             warnings.append(
-                "pg_wal is a link. The other nodes keep their WAL in the data directory, unless you make a link there too"
+                "PostgreSQL is stopped, so its environment is unknown. If it needs variables from its unit, start it first"
             )
         }
+        warnings = warnings.uniqued
+    }
+
+    private mutating func examineRunning(_ server: LocalServer) throws -> SQLConnection {
+        let connection: SQLConnection
+        let user = server.settings.user
+        do { connection = try server.connect() } catch {
+            throw databaseFailure(
+                "the user \(user) cannot connect to the database postgres (\(reason(for: error))). Add to pg_hba.conf: local all \(user) peer"
+            )
+        }
+        if let mistake = try connection.query(
+            "SELECT line_number, error FROM pg_hba_file_rules WHERE error <> '' AND type IS NULL"
+        ).first {
+            throw databaseFailure(
+                "PostgreSQL would not start again, because of line \(mistake[0]) of pg_hba.conf: \(mistake[1])")
+        }
+        for row in try connection.query(
+            "SELECT name, current_setting(name) FROM pg_settings WHERE source = 'command line'")
+        {
+            options[row[0]] = row[1]
+        }
+        // The agent has started it under an earlier setup.
+        if !server.wasStartedByHand { options = [:] }
+        // For these three, PostgreSQL does not say where they come from.
+        if case let file = try connection.row("SHOW config_file")[0],
+            resolvedPath(file) != resolvedPath(server.settings.configFile)
+        {
+            throw databaseFailure("PostgreSQL is running with another configuration. Add config_file=\(file)")
+        }
+        for name in ["hba_file", "ident_file"] {
+            if case let file = try connection.row("SHOW \(name)")[0],
+                try resolvedPath(file) != resolvedPath(server.configured(name))
+            {
+                options[name] = file
+            }
+        }
+        var key = stat()
+        if try server.configured("ssl") == "on", let file = OwnKey(server: server).files.first,
+            stat(file, &key) != 0 || key.st_mode & (key.st_uid == 0 ? 0o037 : 0o077) != 0
+        {
+            throw databaseFailure("PostgreSQL would not start again, because \(file) is missing, or others can read it")
+        }
+        if try !connection.query(
+            "SELECT FROM pg_db_role_setting, unnest(setconfig) s WHERE s ~* '^synchronous_commit=(?!on|true|remote_apply)'"
+        ).isEmpty {
+            warnings.append(
+                "some roles or databases lower synchronous_commit, so a failover can lose their commits. To list them, run in psql: \\drds"
+            )
+        }
+        variables = server.inheritedEnvironment.variables.keys.sorted()
+        if case let names = try connection.slots().filter({ !$0.isOwn && $0.kind != .failover }).map(\.name),
+            !names.isEmpty
+        {
+            warnings.append(
+                "these slots do not move with the primary: \(names.joined(separator: ", ")). Drop any that only served a node of this cluster"
+            )
+        }
+        return connection
     }
 
     /// Returns the settings that must change before a server can be a primary with standbys.
@@ -108,17 +185,28 @@ package struct DatabaseSurvey {
         return wanted
     }
 
-    private mutating func examineSettings(hasChecksums: Bool, nodeCount: Int, _ value: (String) throws -> String) throws
-    {
+    mutating func examineSettings(hasChecksums: Bool, nodeCount: Int, _ value: (String) throws -> String) throws {
         func require(_ name: String, _ wanted: String, unless isFine: (String) -> Bool) throws {
-            if !isFine(try value(name)) { changes.append("\(name) = \(wanted)") }
+            if !isFine(try value(name)) { changes[name] = wanted }
         }
-        changes = try Self.missingSettings(value).map { "\($0.key) = \($0.value)" }.sorted()
+        changes.merge(try Self.missingSettings(value)) { $1 }
         try require("wal_log_hints", "on") { $0 == "on" || hasChecksums }
         // A copy takes two connections, and its keeper a third.
         let senders = max(10, 3 * nodeCount + 1)
         try require("max_wal_senders", String(senders)) { Int($0) ?? 0 >= 3 * (nodeCount - 1) + 1 }
         try require("max_replication_slots", String(senders)) { Int($0) ?? 0 >= nodeCount }
+        if try value("archive_mode") != "off" {
+            if try value("restore_command").isEmpty {
+                warnings.append(
+                    "restore_command is not set, so a promotion cannot avoid a timeline that a test restore has put into the archive"
+                )
+            }
+            if try !value("archive_library").isEmpty {
+                warnings.append(
+                    "with archive_library, you must archive by hand the WAL that a former primary has left; the status tells you when"
+                )
+            }
+        }
         if try value("fsync") != "on" { warnings.append("fsync is off, so a power failure can destroy the data") }
         if case let names = try value("synchronous_standby_names"), !names.isEmpty,
             AwaitedStandbys(setting: names) == nil
@@ -133,36 +221,54 @@ package struct DatabaseSurvey {
 }
 
 extension DatabaseSurvey {
-    var json: JSON {
-        func number(_ value: UInt64) -> JSON { .integer(Int64(clamping: value)) }
+    package var json: JSON {
+        func pairs(_ values: [String: String]) -> JSON { JSON(strings: values.map { "\($0)=\($1)" }) }
         return .object([
-            "system": system.map(JSON.string), "release": .integer(Int64(release)), "running": .bool(isRunning),
+            "system": system.map(JSON.string), "release": JSON(count: release), "running": .bool(isRunning),
             "standby": .bool(isStandby), "user_data": .bool(hasUserData), "unit": unit.map(JSON.string),
             "written": written.map { .string($0.description) }, "replays_archive": .bool(replaysArchive),
-            "checkpoint": number(checkpoint), "needed": number(neededSpace), "free": number(freeSpace),
-            "changes": .array(changes.map(JSON.string)), "warnings": .array(warnings.map(JSON.string)),
+            "has_target": .bool(isRecoveringToTarget),
+            "checkpoint": JSON(count: checkpoint), "timeline": JSON(count: timeline), "needs": needs.json,
+            "own_files": JSON(strings: ownFiles), "shared_files": JSON(strings: sharedFiles), "changes": pairs(changes),
+            "options": pairs(options), "variables": JSON(strings: variables), "warnings": JSON(strings: warnings),
         ])
     }
 
     package init(_ json: JSON) {
-        func number(_ name: String) -> UInt64 { UInt64(clamping: json[name]?.integer ?? 0) }
-        (system, unit, release) = (json["system"]?.string, json["unit"]?.string, Int(clamping: number("release")))
+        func pairs(_ name: String) -> [String: String] {
+            Dictionary(json.strings(name).compactMap(splitPair).map { ($0, $1) }) { $1 }
+        }
+        (system, unit, release) = (json["system"]?.string, json["unit"]?.string, Int(clamping: json.count("release")))
         (isRunning, isStandby) = (json["running"]?.bool == true, json["standby"]?.bool == true)
-        hasUserData = json["user_data"]?.bool == true
-        (written, replaysArchive) = (
-            json["written"]?.string.flatMap(ReplicationRecord.init), json["replays_archive"]?.bool == true
+        (hasUserData, replaysArchive) = (json["user_data"]?.bool == true, json["replays_archive"]?.bool == true)
+        (written, needs) = (
+            json["written"]?.string.flatMap(ReplicationRecord.init), DatabaseNeeds(json["needs"] ?? .null)
         )
-        (checkpoint, neededSpace, freeSpace) = (number("checkpoint"), number("needed"), number("free"))
-        changes = json["changes"]?.array?.compactMap(\.string) ?? []
-        warnings = json["warnings"]?.array?.compactMap(\.string) ?? []
+        (checkpoint, timeline) = (json.count("checkpoint"), UInt32(clamping: json.count("timeline")))
+        (ownFiles, sharedFiles) = (json.strings("own_files"), json.strings("shared_files"))
+        (changes, options, isRecoveringToTarget) = (
+            pairs("changes"), pairs("options"), json["has_target"]?.bool == true
+        )
+        (variables, warnings) = (json.strings("variables"), json.strings("warnings"))
     }
 }
 
 extension LocalServer {
-    /// The systemd service of PostgreSQL in which the server runs, if any.
-    var unit: String? {
+    /// The systemd service in which the server runs, which may also be the cluster's or that of a login.
+    private var service: String? {
         let groups = postmaster.flatMap { try? File.readText("/proc/\($0.id)/cgroup") } ?? ""
-        return groups.split { "/\n".contains($0) }.last { $0.hasPrefix("postgres") && $0.hasSuffix(".service") }.map(
-            String.init)
+        return groups.split { "/\n".contains($0) }.last { $0.hasSuffix(".service") }.map(String.init)
+    }
+
+    /// The distribution's service for PostgreSQL, if the server runs in it.
+    var unit: String? { service.flatMap { $0.hasPrefix("postgres") ? $0 : nil } }
+
+    /// The service of any name whose job it is to run the server. This asks systemd.
+    var controllingUnit: String? {
+        guard unit == nil, let service, !service.hasPrefix("lockstep"),
+            let process = postmaster.flatMap({ ProcessStatus($0.id) })
+        else { return unit }
+        let line = "systemctl show --value -p MainPID \"$1\" 2>/dev/null | grep -qxE '\(process.id)|\(process.parent)'"
+        return !service.hasPrefix("user@") && runShellLine(line, service) ? service : nil
     }
 }

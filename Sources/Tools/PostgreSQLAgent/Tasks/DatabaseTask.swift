@@ -14,11 +14,17 @@ package enum DatabaseTask: String {
     case discover
     /// The answer is a `DatabaseSurvey`. With the number of nodes as the argument, it covers the settings.
     case survey
+    /// Looks for the `DatabaseNeeds` in the argument.
+    case check
     /// Creates a database, without starting it.
     case create
+    /// Saves the configuration, and keeps systemd from starting the database or the unit in the argument at boot.
+    case begin
     /// Changes the settings of the future primary. The argument is the number of nodes.
     case prepare
-    /// Asks the server to shut down, without waiting for that.
+    /// Reverts `begin` and `prepare`, and starts the server as it was. The argument is the survey from before.
+    case undo
+    /// Shuts the server down cleanly. The answer is whether that has finished; if not, repeat the task.
     case stop
     /// Readies a stopped node to become a standby. The argument is the first record.
     case enlist
@@ -64,19 +70,26 @@ package enum DatabaseTask: String {
         switch task {
         case .discover: break
         case .survey: return try DatabaseSurvey(server, nodeCount: Int(argument)).json.text
+        case .check:
+            let problems = try DatabaseNeeds(try JSON(parsing: argument.utf8)).problems(in: server.directory)
+            return JSON.object(["problems": JSON(strings: problems)]).text
+        case .undo: try undo(server, to: DatabaseSurvey(try JSON(parsing: argument.utf8)), systemd)
         case .create: try create(server)
         case .prepare:
             try prepare(server, nodeCount: Int(argument) ?? 2, session)
-            try disableAtBoot(server, systemd)
         case .stop:
-            if let unit = server.unit {
-                systemd(["stop", "--no-block", unit])
-            } else if let id = server.postmaster?.id {
-                kill(id, SIGINT)
-            }
+            // Clients are still being served, and the checkpoint of the shutdown then has little to write.
+            _ = try? server.connect().query("CHECKPOINT", within: .seconds(20))
+            if let unit = server.controllingUnit { systemd(["stop", "--no-block", unit]) }
+            server.shutDownFast(within: .seconds(15))
+            if server.postmaster != nil, try server.controlData().isShutDown { try server.stop(within: .zero) }
+            return JSON.bool(server.postmaster == nil).text
+        case .begin:
+            try saveOriginals(server)
+            try disableAtBoot(server, systemd)
+            if !argument.isEmpty, !argument.hasPrefix("postgresql@") { systemd(["disable", "--", argument]) }
         case .enlist:
             guard let record = ReplicationRecord(argument) else { throw databaseFailure("the record is invalid") }
-            try disableAtBoot(server, systemd)
             return JSON.object(["former": try enlist(server, record, as: try session.localNodeName()).map(JSON.string)])
                 .text
         case .rebuild: KeeperProcess(resource: argument, session).isRebuildRequested = true
@@ -111,12 +124,47 @@ package enum DatabaseTask: String {
     }
 
     private static func prepare(_ server: LocalServer, nodeCount: Int, _ session: Session) throws {
-        let changes = try DatabaseSurvey(server, nodeCount: nodeCount).changes.map {
-            $0.split(separator: " = ").map(String.init)
+        let (survey, directory) = (try DatabaseSurvey(server, nodeCount: nodeCount), server.directory)
+        if case let text = server.inheritedEnvironment.text, !text.isEmpty {
+            try server.user.acting { try File.replace(server.settings.environmentFile, with: Array(text.utf8)) }
         }
-        try server.directory.configure(Dictionary(uniqueKeysWithValues: changes.map { ($0[0], $0[1]) }))
-        _ = try PeerAccess(session).admitPeers(in: try server.configured("hba_file"), as: server.user)
+        // An earlier recovery may have fetched the history of timelines that this database has never been on.
+        try directory.timelines.remove(after: try server.controlData().timeline)
+        try directory.configure(survey.options.merging(survey.changes) { $1 })
+        _ = try PeerAccess(session).admitPeers(
+            in: try server.configured("hba_file"), hasTLS: try server.configured("ssl") == "on", as: server.user)
         server.reload()
+    }
+
+    private static func saveOriginals(_ server: LocalServer) throws {
+        guard server.directory.data.system != nil else { return }
+        try server.user.acting {
+            Directory.removeTree(server.originalsDirectory)
+            try Directory.create(server.originalsDirectory, mode: 0o700)
+            for (file, copy) in server.originals {
+                try File.replace(copy, with: Array((server.user.text(of: file) ?? "").utf8))
+            }
+        }
+    }
+
+    private static func undo(_ server: LocalServer, to before: DatabaseSurvey, _ systemd: ([String]) -> Void) throws {
+        if server.postmaster == nil, !before.isStandby { try makeIndependent(server) }
+        try server.directory.setLabel(nil)
+        try server.user.acting {
+            for (file, copy) in server.originals {
+                if let text = server.user.text(of: copy), text != server.user.text(of: file) ?? "" {
+                    try File.replace(file, with: Array(text.utf8))
+                }
+            }
+            Directory.removeTree(server.originalsDirectory)
+        }
+        _ = try PeerAccess.admit([], in: try server.configured("hba_file"), hasTLS: false, as: server.user)
+        server.reload()
+        systemd(["daemon-reload"])
+        if let unit = before.unit, !unit.hasPrefix("postgresql@") { systemd(["enable", "--", unit]) }
+        guard before.isRunning, server.postmaster == nil else { return }
+        if let unit = before.unit { return systemd(["start", "--", unit]) }
+        try server.start(overrides: before.options, within: .seconds(40))
     }
 
     private static func disableAtBoot(_ server: LocalServer, _ systemd: ([String]) -> Void) throws {
@@ -134,20 +182,25 @@ package enum DatabaseTask: String {
         systemd(["daemon-reload"])
     }
 
-    private static func release(_ server: LocalServer, _ systemd: ([String]) -> Void) throws {
-        guard server.postmaster == nil else { throw databaseFailure("PostgreSQL is still running") }
+    private static func makeIndependent(_ server: LocalServer) throws {
         let directory = server.directory
-        try directory.configure(["synchronous_standby_names": "", "primary_conninfo": "", "primary_slot_name": ""])
+        try directory.configure(
+            directory.settings(awaiting: .none).merging(["primary_conninfo": "", "primary_slot_name": ""]) { $1 })
         try directory.setLabel(nil)
         try directory.setStandby(false)
         try server.user.acting {
             // Nothing would limit the WAL that the slots keep.
             let slots = directory.path + "/pg_replslot"
-            for name in Directory.names(in: slots) where name.hasPrefix("lockstep_") {
+            for name in Directory.names(in: slots) where name.hasPrefix(ReplicationSlot.ownPrefix) {
                 Directory.removeTree("\(slots)/\(name)")
             }
-            unlink(directory.passwordFile)
         }
+    }
+
+    private static func release(_ server: LocalServer, _ systemd: ([String]) -> Void) throws {
+        guard server.postmaster == nil else { throw databaseFailure("PostgreSQL is still running") }
+        try makeIndependent(server)
+        try server.user.acting { Directory.removeTree(server.originalsDirectory) }
         if let instance = server.settings.debianInstance {
             try setDebianStart("auto", server, systemd)
             systemd(["start", "postgresql@\(instance.release)-\(instance.name)"])
@@ -160,7 +213,11 @@ package enum DatabaseTask: String {
     private static func enlist(_ server: LocalServer, _ record: ReplicationRecord, as node: String) throws -> String? {
         guard server.postmaster == nil else { throw databaseFailure("PostgreSQL is still running") }
         let directory = server.directory
-        guard directory.data.system == record.system, directory.isStandby else { return try directory.moveAside() }
+        guard directory.data.system == record.system, directory.isStandby else {
+            try server.user.createDirectory(parentDirectory(of: directory.path))
+            try OwnKey(server: server).save()
+            return try directory.moveAside()
+        }
         var label = DataLabel(node: node, era: record.version.era)
         label.isAdopted = true
         try directory.setLabel(label)
@@ -168,15 +225,18 @@ package enum DatabaseTask: String {
     }
 }
 
-extension DatabaseSettings {
-    /// The names by which Debian's tools know the database, if its configuration is in their place.
-    fileprivate var debianInstance: (release: String, name: String)? {
-        let parts = configFile.split(separator: "/").map(String.init)
-        return configFile.hasPrefix("/etc/postgresql/") && parts.count == 5 ? (parts[2], parts[3]) : nil
-    }
-}
-
 extension LocalServer {
+    fileprivate var originalsDirectory: String { directory.path + ".before-setup" }
+
+    /// The files that the setup may change, with the places of their originals.
+    fileprivate var originals: [(file: String, copy: String)] {
+        let places = settings.configurationDirectory.map { [$0, $0 + "/conf.d"] } ?? []
+        return
+            ([directory.path + "/postgresql.auto.conf"]
+            + places.flatMap(Directory.regularFiles).filter { $0.hasSuffix(".conf") })
+            .map { ($0, "\(originalsDirectory)/\($0.dropFirst().replacing("/", with: "_"))") }
+    }
+
     /// Returns the units that start this database on Red Hat's and SUSE's systems, if it is in their default place.
     fileprivate func usualUnits() throws(CommandFailure) -> [String] {
         let release = try release()

@@ -57,6 +57,14 @@ private final class Timeline {
 }
 
 @Suite struct IncidentTrackerTests {
+    @Test func failingArchiverIsAWarningAndIsNotCalledOver() {
+        let timeline = Timeline(("db", "n1"))
+        timeline.tracker.add(Failure(.archivingFailed("db"), on: "n1"), in: timeline.context)
+        timeline.wait(60)
+        #expect(timeline.subjects == ["db cannot archive its WAL on n1"])
+        #expect(timeline.notices.first?.json["state"]?.string == "warning")
+    }
+
     @Test func failureInAGroupGivesOneMessageWithReasonPlaceAndDowntime() throws {
         let timeline = Timeline(("web", "n1"), ("vip", "n1"))
         timeline.context.output = { _, _ in "out of memory" }

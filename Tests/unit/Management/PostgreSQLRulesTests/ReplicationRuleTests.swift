@@ -3,8 +3,8 @@ import ClusterTypes
 import PostgreSQLRules
 import Testing
 
-private let first = ReplicationRecord(choosing: "a", system: "7", after: nil, at: 100)
-private let record = first.next(promoting: "a").next(standbys: ["b"], isAsynchronous: false)
+private let first = ReplicationRecord(choosing: "a", system: "7", timelines: [1], after: nil, at: 100)
+private let record = first.next(promoting: "a", timelines: [1]).next(standbys: ["b"], isAsynchronous: false)
 
 private func data(on node: String) -> LocalData { LocalData(system: "7", label: DataLabel(node: node, era: 100)) }
 
@@ -20,7 +20,7 @@ private func facts(on node: String, _ record: ReplicationRecord = record, member
 @Suite struct ReplicationTextTests {
     @Test func recordsReportsAndLabelsSurviveTheirText() {
         let handover = record.next(standbys: ["c", "b"], isAsynchronous: true, handover: 5)
-        #expect(record.description == "primary=a standbys=b version=100.3 term=100.2 system=7")
+        #expect(record.description == "primary=a standbys=b timeline=1 version=100.3 term=100.2 system=7")
         #expect(ReplicationRecord(handover.description) == handover)
         #expect(ReplicationRecord("primary=a version=100.18446744073709551615 term=100.2 system=7") == nil)
         var report = NodeReport(.copying)
@@ -32,16 +32,18 @@ private func facts(on node: String, _ record: ReplicationRecord = record, member
     }
 
     @Test func onlyOurOwnFormOfTheSettingCountsAsWaiting() {
-        #expect(AwaitedStandbys(["b", "c"]).setting == #"FIRST 2 ("b", "c")"#)
-        #expect(AwaitedStandbys(setting: #"FIRST 2 ("b", "c")"#)?.nodes == ["b", "c"])
+        #expect(AwaitedStandbys(["b", "c"]).setting == #"FIRST 2 ("lockstep:b", "lockstep:c")"#)
+        #expect(AwaitedStandbys(setting: #"FIRST 2 ("lockstep:b", "lockstep:c")"#)?.nodes == ["b", "c"])
         #expect(AwaitedStandbys(setting: "") == AwaitedStandbys.none)
-        for other in ["*", "b", #"ANY 1 ("b", "c")"#, #"FIRST 1 ("b", "c")"#] {
+        for other in ["*", "b", #"ANY 1 ("lockstep:b", "lockstep:c")"#, #"FIRST 1 ("lockstep:b", "lockstep:c")"#] {
             #expect(AwaitedStandbys(setting: other) == nil)
         }
     }
 
     @Test func laterChoiceOutranksAnEarlierOneEvenIfTheClockWentBack() {
-        #expect(ReplicationRecord(choosing: "b", system: "7", after: record.version, at: 5).version > record.version)
+        #expect(
+            ReplicationRecord(choosing: "b", system: "7", timelines: [1], after: record.version, at: 5).version
+                > record.version)
     }
 }
 
@@ -65,11 +67,11 @@ private func facts(on node: String, _ record: ReplicationRecord = record, member
     }
 
     @Test func labelRestoresALostRecordButNotThatOfAnotherDatabase() {
-        let later = record.next(promoting: "b")
+        let later = record.next(promoting: "b", timelines: [1])
         #expect(
             facts(on: "b").lostRecord(given: LocalData(system: "7", label: DataLabel(node: "b", written: later)))
                 == later)
-        let other = ReplicationRecord(choosing: "b", system: "8", after: nil, at: 200)
+        let other = ReplicationRecord(choosing: "b", system: "8", timelines: [1], after: nil, at: 200)
         #expect(
             facts(on: "b").lostRecord(given: LocalData(system: "8", label: DataLabel(node: "b", written: other))) == nil
         )
@@ -109,6 +111,16 @@ private func facts(on node: String, _ record: ReplicationRecord = record, member
         let caughtUp = view(100, flushed: 100, awaiting: [])
         #expect(standbys.steps(caughtUp, facts(on: "a", alone), at: at(25)) == [])
         #expect(standbys.steps(caughtUp, facts(on: "a", alone), at: at(26)) == [.await(AwaitedStandbys(["b"]))])
+    }
+
+    @Test func standbyMustConfirmAgainAfterAnotherConnectionHadItsName() {
+        var (standbys, seen) = (SynchronousStandbys(policy: ReplicationPolicy()), view(9, flushed: 9))
+        let alone = record.next(standbys: [], isAsynchronous: false)
+        (seen.impersonated, seen.isAwaitedVerified) = (["b"], true)
+        #expect(standbys.steps(seen, facts(on: "a"), at: .origin) == [.record(alone), .await(AwaitedStandbys(["b"]))])
+        #expect(standbys.steps(seen, facts(on: "a", alone), at: .origin) == [.verifyAwaited])
+        (seen.impersonated, seen.position) = ([], 12)
+        #expect(standbys.steps(seen, facts(on: "a", alone), at: .origin) == [])
     }
 
     @Test func commitsKeepWaitingInStrictModeAndWhileTheStandbyMayBeAlive() {
@@ -166,5 +178,91 @@ private func facts(on node: String, _ record: ReplicationRecord = record, member
         #expect(diverged.action(in: changed) == .wait(reason: "the resource is unmanaged or in maintenance mode"))
         (changed.isUnmanaged, changed.reports["a"]) = (false, nil)
         #expect(diverged.action(in: changed) == .wait(reason: "there is no primary"))
+    }
+}
+
+@Suite struct TimelineRuleTests {
+    private let policy = ReplicationPolicy()
+
+    private func moved(_ node: String, to timeline: UInt32, written: ReplicationRecord? = nil) -> LocalData {
+        LocalData(
+            system: "7", label: written.map { DataLabel(node: node, written: $0) } ?? data(on: node).label,
+            timeline: timeline)
+    }
+
+    @Test func holderIsPromotedOnlyOnTheRecordedTimeline() {
+        let promoting = record.next(promoting: "a", timelines: [2, 4])
+        func admitted(_ record: ReplicationRecord) -> [UInt32] {
+            (1...5).filter {
+                facts(on: "a", record).obstacle(data: moved("a", to: $0), position: 9, policy: policy) == nil
+            }
+        }
+        #expect(admitted(promoting) == [2, 4])
+        #expect(admitted(promoting.next(standbys: ["b"], isAsynchronous: false)) == [4])
+        #expect(ReplicationRecord(promoting.description) == promoting)
+    }
+
+    @Test func promotionSkipsTheTimelinesInTheArchive() {
+        let steps = facts(on: "b").promotion(of: data(on: "b"), archived: 3, policy: policy)
+        #expect(steps.first == .record(record.next(promoting: "b", timelines: [1, 4])))
+    }
+
+    @Test func onlyTheRecordedPrimaryResumesAndOnlyWithItsLatestData() {
+        #expect(facts(on: "a").mayResume(moved("a", to: 1, written: record)))
+        #expect(!facts(on: "b").mayResume(data(on: "b")))
+        #expect(!facts(on: "a").mayResume(moved("a", to: 1, written: first)))
+        let choice = ReplicationRecord(choosing: "a", system: "7", timelines: [1, 2], after: record.version, at: 0)
+        #expect(!facts(on: "a", choice).mayResume(moved("a", to: 1, written: choice)))
+    }
+
+    @Test func onlyAChosenBackupReadsTheArchiveAndNoneStopsAtATarget() {
+        let backup = ReplicationRecord(choosing: "a", system: "7", timelines: [], after: nil, at: 0)
+        let all = [facts(on: "a"), facts(on: "b", backup), facts(on: "a", backup)].map(ServerOptions.ofStandby)
+        #expect(all.map { $0["restore_command"] } == ["", "", nil])
+        #expect(all.allSatisfy { $0["recovery_target_time"] == "" })
+    }
+}
+
+@Suite struct ProgressTests {
+    /// Returns the first second in which a standby is too far behind, while WAL arrives at `rate` bytes a second.
+    private func staleSecond(rate: UInt64, isPaused: Bool = false, replayed: (UInt64) -> UInt64) -> UInt64? {
+        var progress = ReplayProgress()
+        return (1...100).first { second in
+            progress.note(
+                received: second * rate, replayed: replayed(second) * rate, isPaused: isPaused,
+                policy: ReplicationPolicy(), at: .origin + .seconds(second))
+            return progress.isStale
+        }
+    }
+
+    @Test func readersLeaveAStandbyThatIsLateButNotOneThatIsBusy() {
+        #expect(staleSecond(rate: 1 << 30) { $0 - 1 } == nil)
+        #expect(staleSecond(rate: 0, isPaused: true) { _ in 0 } == nil)
+        #expect(staleSecond(rate: 1, isPaused: true) { _ in 0 } == 11)
+        #expect(staleSecond(rate: 1) { _ in 0 } == 36)
+        #expect(staleSecond(rate: 1 << 30) { $0 / 2 } != nil)
+    }
+
+    @Test func archivingStallsOnlyIfTheSameFileKeepsWaiting() {
+        var progress = ArchiveProgress()
+        let looks: [(String?, Bool, Int)] = [
+            ("a", false, 0), ("b", true, 40), ("b", false, 50), ("b", true, 50), ("b", false, 70), (nil, true, 71),
+        ]
+        #expect(
+            looks.map { progress.hasStalled(at: $0, hasFailed: $1, now: .origin + .seconds($2)) } == [
+                false, false, false, true, true, false,
+            ])
+    }
+
+    @Test func standbyDropsOnlyAnUnusedSlotThatFillsTheDiskOrBlocksItsCopy() {
+        func slot(_ kind: ReplicationSlot.Kind, isActive: Bool = false) -> ReplicationSlot {
+            ReplicationSlot(name: "feed", kind: kind, isActive: isActive, kept: 1 << 30)
+        }
+        #expect(!slot(.logical).isInTheWay(free: 2 << 30, slotsOfPrimary: [slot(.logical)]))
+        #expect(slot(.failover).isInTheWay(free: 2 << 30, slotsOfPrimary: [slot(.failover)]))
+        #expect(
+            [slot(.physical), slot(.physical, isActive: true), slot(.synchronized)].map {
+                $0.isInTheWay(free: 0, slotsOfPrimary: [])
+            } == [true, false, false])
     }
 }

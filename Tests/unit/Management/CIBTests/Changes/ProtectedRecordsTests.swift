@@ -4,7 +4,7 @@ import Testing
 import XMLTree
 
 @Suite struct ProtectedRecordsTests {
-    private static let old = ReplicationRecord(choosing: "a", system: "7", after: nil, at: 1).next(
+    private static let old = ReplicationRecord(choosing: "a", system: "7", timelines: [1], after: nil, at: 1).next(
         standbys: ["b"], isAsynchronous: false)
     private static let new = old.next(standbys: [], isAsynchronous: false)
 

@@ -95,6 +95,8 @@ package struct DatabaseOverview {
     /// The nodes other than the primary.
     package var others: [Node] { nodes.filter { $0.name != primary?.name } }
 
+    package var advice: DatabaseAdvice { DatabaseAdvice(id: id, primary: primary, others: others) }
+
     package func answers(to name: String) -> Bool { name == id || name == primitive }
 
     /// Returns why the primary should not move to a node now, or `nil` if it can. The text can follow the word "because".
@@ -119,7 +121,7 @@ package struct DatabaseOverview {
         let invalid = ((try? DatabaseSettings(parameters))?.problems ?? []).map {
             "\(primitive) has an \($0), so the default applies. To correct it, run: \(programName) configure edit \(primitive)"
         }
-        return invalid + (isEnabled ? replicationProblems(programName) : [])
+        return invalid + (isEnabled ? replicationProblems(programName) + advice.problems(programName: programName) : [])
     }
 
     private func replicationProblems(_ programName: String) -> [String] {
@@ -146,12 +148,6 @@ package struct DatabaseOverview {
         for node in others where node.state == .blocked {
             lines.append(
                 "To move the data of \(id) on \(node.name) aside and copy it again, run: \(command) rebuild \(id) \(node.name)"
-            )
-        }
-        let pending = nodes.flatMap(\.details.pendingSettings).uniqued
-        if !pending.isEmpty {
-            lines.append(
-                "\(id) needs a restart to apply \(list(pending, last: "and")). To restart it, run: \(command) restart \(id)"
             )
         }
         return lines + (primary.details.text.map { ["The primary of \(id) on \(primary.name) reports: \($0)"] } ?? [])
@@ -196,6 +192,9 @@ package struct DatabaseOverview {
                 node.state == .standby
                     ? standing : node.isSynchronous && node.state != .primary ? "in the record" : nil,
                 node.lag.map { "\($0.sizeText) behind" },
+                node.details.awaited.map {
+                    $0.isEmpty ? "commits do not wait" : "commits wait for \(list($0, last: "and"))"
+                },
             ]
             return "\(node.name): " + words.compactMap { $0 }.joined(separator: ", ")
                 + (node.details.text.map { " (\($0))" } ?? "")
@@ -211,6 +210,9 @@ package struct DatabaseOverview {
                 "promotable": .bool(node.isPromotable),
                 "lag_bytes": node.lag.map { .integer(Int64(clamping: $0)) } ?? .null,
                 "detail": node.details.text.map(JSON.string) ?? .null,
+                "commits_wait_for": node.details.awaited.map { JSON(strings: $0) } ?? .null,
+                "slots": .array(node.details.slots.map(\.json)),
+                "unarchived_files": JSON(count: node.details.unarchived),
                 "former_directories": .array(node.details.formerDirectories.map(JSON.string)),
             ])
         }

@@ -1,0 +1,89 @@
+internal import CommandLineSupport
+internal import Glibc
+internal import PostgreSQLRules
+internal import SystemAccess
+
+/// A directory of WAL files, with the markers in `archive_status` that say which are waiting for the archive.
+struct WALQueue {
+    /// What is left free for the server while there are other files to archive first.
+    private static let reserve: UInt64 = 256 << 20
+
+    let path: String
+    let user: DatabaseUser
+
+    private func marker(of file: String, _ state: String) -> String { "\(path)/archive_status/\(file).\(state)" }
+
+    /// Oldest first.
+    var waiting: [String] {
+        let names = (try? user.acting { Directory.names(in: path + "/archive_status") }) ?? []
+        return names.filter { $0.hasSuffix(".ready") }.map { String($0.dropLast(6)) }.sorted()
+    }
+
+    /// Marks the files before a point that have no marker, as after a crash or a copy.
+    ///
+    /// - Parameter areOwn: Whether this node has written those of the last timeline. If it archived any others, most
+    ///   commands would refuse to replace them, and no later file would get through.
+    func markCompleteFiles(before end: WALPoint, areOwn: Bool) throws {
+        try user.acting {
+            for name in Directory.names(in: path) {
+                guard let timeline = UInt32(name.prefix(8), radix: 16),
+                    timeline < end.timeline || timeline == end.timeline && isComplete(name, at: end.position),
+                    !["ready", "done"].contains(where: { fileExists(marker(of: name, $0)) })
+                else { continue }
+                try File.write(
+                    [], to: marker(of: name, areOwn && timeline == end.timeline ? "ready" : "done"), mode: 0o600)
+            }
+        }
+    }
+
+    private func isComplete(_ file: String, at position: WALPosition) -> Bool {
+        var status = stat()
+        guard file.utf8.count == 24, let number = UInt64(file.suffix(16), radix: 16),
+            stat("\(path)/\(file)", &status) == 0
+        else {
+            return file.hasSuffix(".history")
+        }
+        return (number >> 32) << 32 &+ ((number & 0xFFFF_FFFF) + 1) &* UInt64(status.st_size) <= position
+    }
+
+    /// Copies a waiting file to another queue, and marks it as done here. Returns `false` if there is no room yet.
+    func handOver(_ file: String, to other: WALQueue) throws -> Bool {
+        guard other.waiting.isEmpty || freeSpace(at: other.path) ?? 0 > Self.reserve else { return false }
+        try user.acting {
+            // PostgreSQL tolerates a marker without a file too.
+            guard File.isRegular("\(path)/\(file)") else { return }
+            for directory in [other.path, other.path + "/archive_status"] {
+                try Directory.create(directory, mode: 0o700)
+            }
+            try Directory.sync(containing: other.path)
+            try File.replace("\(other.path)/\(file)", with: try File.read("\(path)/\(file)", limit: 1 << 30))
+            try File.replace(other.marker(of: file, "ready"), with: [])
+        }
+        try markDone([file])
+        return true
+    }
+
+    func markDone(_ files: [String]) throws {
+        try user.acting {
+            for file in files { try File.rename(marker(of: file, "ready"), to: marker(of: file, "done")) }
+            if let file = files.first { try Directory.sync(containing: marker(of: file, "done")) }
+        }
+    }
+
+    /// Deletes a file that has been archived, and after the last one the directory.
+    func delete(_ file: String) throws {
+        try user.acting {
+            unlink(marker(of: file, "ready"))
+            try Directory.sync(containing: marker(of: file, "ready"))
+            unlink("\(path)/\(file)")
+            if rmdir(path + "/archive_status") == 0 { rmdir(path) }
+        }
+    }
+}
+
+extension DataDirectory {
+    var wal: WALQueue { WALQueue(path: path + "/pg_wal", user: user) }
+
+    /// Where a former primary keeps the WAL that it has not archived. A standby would recycle it, and a rewind delete it.
+    var unarchived: WALQueue { WALQueue(path: path + ".unarchived", user: user) }
+}
