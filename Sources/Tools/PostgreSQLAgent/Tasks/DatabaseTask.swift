@@ -113,9 +113,9 @@ package enum DatabaseTask: String {
                     release, name,
                 ],
                 environment: ["PATH=" + AgentInvocation.standardPath, "LC_ALL=C.UTF-8"])
-        } else {
-            try server.user.createDirectory(parentDirectory(of: directory.path))
         }
+        // pg_createcluster would give it to root, and the agent could then put no copy next to the data.
+        try server.user.createDirectory(parentDirectory(of: directory.path))
         let result = try process.capture(includingErrors: true)
         guard result.termination == .exited(0) else {
             throw databaseFailure(
