@@ -128,6 +128,21 @@ def test_database_is_taken_over_from_a_unit_of_its_own(lab):
     second.sh(f"grep -zx TOKEN=7 /proc/$(head -n 1 {DATA}/postmaster.pid)/environ")
 
 
+@pytest.mark.long
+def test_failing_archiver_is_in_the_metrics(lab):
+    def values():
+        text = first.sh('curl -sk -H "Authorization: Bearer $(cat /var/lib/lockstep/web/metrics-token)" https://localhost:7630/metrics')
+        return [line.split()[-1] for line in text.splitlines() if line.startswith("lockstep_postgresql_archiving_failing")]
+
+    first = lab.hosts[0]
+    sql(first, "alter system set archive_mode = on; alter system set archive_command = 'exit 255'")
+    follow(lab, "Setting it up")
+    first.sh("crm web enable")
+    eventually(lambda: values() == ["1", "0"], "the failure")
+    sql(first, "alter system set archive_command = 'true'; select pg_reload_conf()")
+    eventually(lambda: values() == ["0", "0"], "the end of the failure")
+
+
 def test_paf_still_switches_over_and_its_standby_is_kept(lab):
     first, second = lab.hosts
     for host, other in ((first, 2), (second, 1)):

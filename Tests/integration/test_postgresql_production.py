@@ -39,6 +39,7 @@ def test_archive_stays_complete_and_never_decides_what_a_node_recovers(new_clust
     segment = cluster.sql("n1", "create table more (); select pg_walfile_name(pg_switch_wal())")
     expect_status(cluster, "db cannot archive its WAL on n1")
     cluster.expect("the notification", lambda: "db-server cannot archive its WAL on n1" in read_file(cluster.nodes["n2"].log))
+    cluster.expect("n2 to know of it", lambda: '"behind":["n1"]' in cluster.sh("n2", "attrd_updater --query --name db-server-details").stdout, 0.3)
 
     with cluster.cut_off("n1"):
         cluster.sql("n1", "set synchronous_commit = local; create table never_acknowledged ()")
