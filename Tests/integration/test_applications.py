@@ -280,6 +280,7 @@ def test_containers_are_adopted_created_and_recovered(pair):
     assert "-v wiki-new:/new" in words(other, "crm protect wiki", status=1)
     host.sh("podman kill wiki")
     eventually(lambda: answer(pair) == other.name, "the node whose image has no anonymous volume")
+    other.sh("crm_resource --wait")
 
     # Without podman, the container must neither be taken for stopped nor be left running.
     before = process(other, "wiki")
