@@ -145,7 +145,7 @@ private struct AgentActions {
         // The keeper changes the phase before it stops the server.
         guard node.keeper.phase == .serving, Instant.now() - since >= limit else { return }
         throw databaseFailure(
-            "PostgreSQL refuses all clients: \(reason(for: error).split(separator: "FATAL: ").last ?? "")")
+            "PostgreSQL refuses all clients: \(serverMessage(in: error))")
     }
 
     // MARK: - Stopping

@@ -108,3 +108,6 @@ func databaseFailure(_ message: String) -> CommandFailure { CommandFailure(.fail
 func reason(for error: any Error) -> String {
     ((error as? CommandFailure)?.message ?? "\(error)").split(whereSeparator: \.isWhitespace).joined(separator: " ")
 }
+
+/// Returns why a server has refused a connection, without what libpq puts before that.
+func serverMessage(in error: any Error) -> Substring { reason(for: error).split(separator: "FATAL: ").last ?? "" }

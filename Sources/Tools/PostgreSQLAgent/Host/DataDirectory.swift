@@ -72,7 +72,7 @@ struct DataDirectory {
     }
 
     /// The free bytes for the data or the WAL, whichever are fewer.
-    var room: UInt64 { [path, path + "/pg_wal"].compactMap(freeSpace).min() ?? .max }
+    var room: UInt64 { [path, wal.path].compactMap(freeSpace).min() ?? .max }
 
     /// Whether a server would start as a standby.
     var isStandby: Bool { contains("standby.signal") }

@@ -29,7 +29,8 @@ struct Timelines {
 
     /// Where the latest timeline has forked from the one before.
     var fork: WALPoint? {
-        TimelineHistory(file: history(of: latest) ?? "", current: WALPoint(timeline: latest, position: 0)).ends
+        let latest = latest
+        return TimelineHistory(file: history(of: latest) ?? "", current: WALPoint(timeline: latest, position: 0)).ends
             .dropLast().last
     }
 

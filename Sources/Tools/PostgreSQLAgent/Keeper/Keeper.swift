@@ -159,7 +159,7 @@ final class Keeper {
         do { return try node.server.connect() } catch {
             let user = node.server.settings.user
             if node.server.ping() == PQPING_OK, (try? node.server.connect()) == nil {
-                let cause = reason(for: error).split(separator: "FATAL: ").last ?? ""
+                let cause = serverMessage(in: error)
                 let hint =
                     ["pg_hba", "authentication", "password"].contains(where: cause.contains)
                     ? ", which needs peer authentication in pg_hba.conf" : ""

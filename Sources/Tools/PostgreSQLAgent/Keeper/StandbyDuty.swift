@@ -238,7 +238,7 @@ final class StandbyDuty {
         if let failure, Instant.now() < failure.retry { return failure.condition }
         guard try saveUnarchivedWAL(stage, facts, data) else {
             return NodeCondition(
-                .waiting, because: "it is saving the WAL that it has not archived, as far as there is room")
+                .waiting, because: "it must first save its unarchived WAL, which needs free disk space")
         }
         var view = StandbyView(data: data, server: stage, source: nil)
         (view.copyReason, view.isRebuildRequested) = (copyReason, node.keeper.isRebuildRequested)
@@ -292,9 +292,7 @@ final class StandbyDuty {
             try node.directory.timelines.remove(after: data.timeline)
             var values = try DatabaseSurvey.missingSettings(server.configured)
             values.merge(node.directory.settings(awaiting: .blocked)) { $1 }
-            (values["wal_log_hints"], values["primary_conninfo"]) = (
-                "on", ""
-            )
+            (values["wal_log_hints"], values["primary_conninfo"]) = ("on", "")
             try node.directory.configure(values)
             starter = try server.launch(overrides: ServerOptions.ofStandby(in: facts), variables: node.serverVariables)
             return nil

@@ -28,7 +28,7 @@ package struct DatabaseAdvice {
             }
         }
         if case let names = Self.differences([primary, target]), !names.isEmpty {
-            lines.append("\(name) is configured differently in \(list(names, last: "and"))")
+            lines.append("\(name) has a different value for \(list(names, last: "and"))")
         }
         return lines
     }
@@ -102,7 +102,7 @@ package struct DatabaseAdvice {
         var lines: [String] = []
         if !different.isEmpty {
             lines.append(
-                "The nodes of \(id) differ in \(list(different, last: "and")). Make the same change on each node, also with ALTER SYSTEM"
+                "The nodes of \(id) differ in \(list(different, last: "and")). Set the same value on each node, in its files or with ALTER SYSTEM"
             )
         }
         if !pending.isEmpty {

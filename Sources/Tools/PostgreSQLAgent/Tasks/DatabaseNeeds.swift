@@ -50,8 +50,9 @@ extension DatabaseNeeds {
         let libraries = Libraries(server)
         // These count even if they are missing here too, because the server would not survive its restart.
         for setting in ["shared_preload_libraries", "session_preload_libraries", "archive_library"] {
-            let isLoaded = try connection?.row("SHOW \(setting)")[0] == server.configured(setting)
-            for name in try server.configured(setting).split(separator: ",").map({
+            let configured = try server.configured(setting)
+            let isLoaded = try connection?.row("SHOW \(setting)")[0] == configured
+            for name in configured.split(separator: ",").map({
                 trimmed(String($0)).replacing("\"", with: "")
             }) {
                 files +=
