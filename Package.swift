@@ -234,6 +234,10 @@ let package = Package(
                     "APIMessages",
                     ["CIB", "ClusterTypes", "Fencing", "JSONText", "NetworkConditions", "URLText", "XMLTree"]),
                 tests("APIMessages", ["CIB", "ClusterTypes", "Fencing", "JSONText", "NetworkConditions", "XMLTree"]),
+                library(
+                    "AccessControl",
+                    ["Agents", "APIMessages", "CIB", "ClusterTypes", "Fencing", "NetworkConditions", "XMLTree"]),
+                tests("AccessControl", ["XMLTree"]),
                 library("PostgreSQLRules", ["CIBReading", "ClusterTypes"]),
                 tests("PostgreSQLRules", ["CIBReading", "ClusterTypes"]),
                 library("Incidents", ["ClusterTypes", "JSONText"]),
@@ -241,10 +245,9 @@ let package = Package(
                 library(
                     "ResourceManager",
                     [
-                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
-                        "Incidents", "Invariants",
-                        "JSONText", "NetworkConditions", "RemoteExecution", "Replication", "TransitionGraph", "XMLTree",
-                        deque,
+                        "AccessControl", "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor",
+                        "Fencing", "Incidents", "Invariants", "JSONText", "NetworkConditions", "RemoteExecution",
+                        "Replication", "TransitionGraph", "XMLTree", deque,
                     ]),
                 tests(
                     "ResourceManager",
@@ -284,9 +287,8 @@ let package = Package(
                 library(
                     "PacemakerServices",
                     [
-                        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor", "Fencing",
-                        "RegularExpressions",
-                        "ResourceManager", "TransitionGraph", "XMLTree", deque,
+                        "AccessControl", "Agents", "APIMessages", "CIB", "CIBReading", "ClusterTypes", "Executor",
+                        "Fencing", "RegularExpressions", "ResourceManager", "TransitionGraph", "XMLTree", deque,
                     ]),
                 tests(
                     "PacemakerServices",
@@ -304,8 +306,8 @@ let package = Package(
                 library(
                     "LocalAPI",
                     [
-                        "APIMessages", "CIB", "ClientRights", "CLinux", "ClusterTypes", "EventLoop", "Fencing",
-                        "HTTPMessages", "JSONText", "LocalIPC", "ResourceManager", "SystemAccess", "XMLTree",
+                        "AccessControl", "APIMessages", "CIB", "ClientRights", "CLinux", "ClusterTypes", "EventLoop",
+                        "Fencing", "HTTPMessages", "JSONText", "LocalIPC", "ResourceManager", "SystemAccess", "XMLTree",
                     ]),
                 tests(
                     "LocalAPI",
@@ -356,19 +358,16 @@ let package = Package(
                 library(
                     "NodeRuntime",
                     [
-                        "Accounts", "AddressOwnership", "AgentRunner", "Agents", "AISCheckpoints", "AISComponents",
-                        "AISEvents", "AISIPC",
-                        "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISRoutes", "AISTypes", "APIMessages",
-                        "BZip2", "CIB", "CLateLibraries", "ClientRights", "CLinux", "ClusterConfiguration",
-                        "ClusterStore",
-                        "ClusterTypes", "CorosyncClient", "CorosyncIPC", "CorosyncMessaging", "EventLoop", "Executor",
-                        "Fencing", "Invariants", "JSONText", "KronosnetTransport", "LibknetTransport", "LocalAPI",
-                        "LocalIPC",
-                        "LocalServices", "Messaging", "NetworkAddresses", "PacemakerIPC", "PacemakerServices",
-                        "RemoteExecution", "RemoteTransport", "Replication", "ResourceManager", "ResourceProcesses",
-                        "ResourceWatching",
+                        "AccessControl", "Accounts", "AddressOwnership", "AgentRunner", "Agents", "AISCheckpoints",
+                        "AISComponents", "AISEvents", "AISIPC", "AISLocks", "AISMembership", "AISNode", "AISQueues",
+                        "AISRoutes", "AISTypes", "APIMessages", "BZip2", "CIB", "CLateLibraries", "ClientRights",
+                        "CLinux", "ClusterConfiguration", "ClusterStore", "ClusterTypes", "CorosyncClient",
+                        "CorosyncIPC", "CorosyncMessaging", "EventLoop", "Executor", "Fencing", "Invariants",
+                        "JSONText", "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices",
+                        "Messaging", "NetworkAddresses", "PacemakerIPC", "PacemakerServices", "RemoteExecution",
+                        "RemoteTransport", "Replication", "ResourceManager", "ResourceProcesses", "ResourceWatching",
                         "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "WitnessAccess",
-                        "WitnessProtocol", "XMLTree", deque, argumentParser,
+                        "WitnessProtocol", "XMLTree", argumentParser, deque,
                     ]),
                 tests(
                     "NodeRuntime",
@@ -467,24 +466,21 @@ let package = Package(
                 library(
                     "ClusterCommands",
                     [
-                        "Agents", "APIMessages", "Applications", "BZip2", "CIB", "CIBReading", "ClusterClient",
-                        "ClusterConfiguration",
-                        "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage",
-                        "CorosyncClient", "CorosyncIPC", "Explanation", "Fencing", "Incidents", "JSONText",
-                        "LocalServices",
-                        "NetworkAddresses", "NetworkConditions", "PostgreSQLAgent", "PostgreSQLRules",
-                        "RegularExpressions", "Scheduler", "SimulateCommand", "SystemAccess", "ToolReports",
-                        "VoteSimulation", "XMLTree",
+                        "AccessControl", "Agents", "APIMessages", "Applications", "BZip2", "CIB", "CIBReading",
+                        "ClusterClient", "ClusterConfiguration", "ClusterSession", "ClusterStore", "ClusterTypes",
+                        "CommandLineSupport", "ConfigurationLanguage", "CorosyncClient", "CorosyncIPC", "Explanation",
+                        "Fencing", "Incidents", "JSONText", "LocalServices", "NetworkAddresses", "NetworkConditions",
+                        "PostgreSQLAgent", "PostgreSQLRules", "RegularExpressions", "Scheduler", "SimulateCommand",
+                        "SystemAccess", "ToolReports", "VoteSimulation", "XMLTree",
                     ]),
                 tests(
                     "ClusterCommands",
                     [
-                        "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "ClusterClient",
-                        "ClusterConfiguration", "ClusterSession",
-                        "ClusterSetup", "ClusterShell", "ClusterStore", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "Fencing", "Incidents", "JSONText", "NetworkAddresses",
-                        "NetworkConditions", "PacemakerTools",
-                        "Scheduler", "Supervision", "SystemAccess", "ToolReports", "WebConsole", "XMLTree",
+                        "AccessControl", "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "ClusterClient",
+                        "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterShell", "ClusterStore",
+                        "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Fencing", "Incidents",
+                        "JSONText", "NetworkAddresses", "NetworkConditions", "PacemakerTools", "Scheduler",
+                        "Supervision", "SystemAccess", "ToolReports", "WebConsole", "XMLTree",
                     ],
                     resources: ["Golden"]),
                 library(
@@ -521,32 +517,28 @@ let package = Package(
                 library(
                     "WebConsole",
                     [
-                        "Accounts", "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "CLinux",
-                        "ClusterClient", "ClusterCommands",
-                        "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport",
-                        "ConfigurationLanguage", "Explanation", "Incidents", "JSONText", "LocalIPC", "NetworkAddresses",
-                        "NetworkConditions", "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules",
-                        "PostgreSQLSetup", "Scheduler", "SystemAccess",
-                        "TLSSessions", "ToolReports", "WebServer",
-                        "XMLTree",
+                        "AccessControl", "Accounts", "Agents", "APIMessages", "Applications", "CIB", "CIBReading",
+                        "CLinux", "ClusterClient", "ClusterCommands", "ClusterConfiguration", "ClusterSession",
+                        "ClusterSetup", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Explanation",
+                        "Incidents", "JSONText", "LocalIPC", "NetworkAddresses", "NetworkConditions",
+                        "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules", "PostgreSQLSetup", "Scheduler",
+                        "SystemAccess", "TLSSessions", "ToolReports", "WebServer", "XMLTree",
                     ]),
                 library(
                     "Notifying",
                     [
-                        "Accounts", "Agents", "APIMessages", "CIB", "CIBReading", "ClusterConfiguration",
-                        "ClusterSession",
-                        "ClusterStore", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Incidents",
-                        "JSONText", "ToolReports", "URLTransfers", "XMLTree",
+                        "AccessControl", "Accounts", "Agents", "APIMessages", "CIB", "CIBReading",
+                        "ClusterConfiguration", "ClusterSession", "ClusterStore", "ClusterTypes", "CommandLineSupport",
+                        "ConfigurationLanguage", "Incidents", "JSONText", "ToolReports", "URLTransfers", "XMLTree",
                     ]),
                 library(
                     "ClusterShell",
                     [
-                        "Accounts", "Agents", "AISCommands", "AMFCommands", "APIMessages", "Applications", "CIB",
-                        "ClusterClient",
-                        "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes",
-                        "CommandLineSupport", "ConfigurationLanguage", "CorosyncIPC", "JSONText", "LineEditing",
-                        "Notifying", "PacemakerTools", "PostgreSQLSetup", "ProcessSupervision", "Supervision",
-                        "SystemAccess", "ToolReports", "WebConsole",
+                        "AccessControl", "Accounts", "Agents", "AISCommands", "AMFCommands", "APIMessages",
+                        "Applications", "CIB", "ClusterClient", "ClusterCommands", "ClusterConfiguration",
+                        "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage",
+                        "CorosyncIPC", "JSONText", "LineEditing", "Notifying", "PacemakerTools", "PostgreSQLSetup",
+                        "ProcessSupervision", "Supervision", "SystemAccess", "ToolReports", "WebConsole",
                     ]),
                 library(
                     "AISCommands",

@@ -18,12 +18,13 @@ def start_lab(request):
         if not shutil.which(program):
             pytest.skip(f"{program} is not installed; run: tools/packages test")
 
-    def start(count=2):
+    def start(count=2, outsiders=(), prepare=lambda layer: None):
         directory = tempfile.mkdtemp(prefix="lab.")
         layer = Layer(f"{directory}/layer")
         layer.install_lockstep("node", "names")
+        prepare(layer)
         layer.prepare_for_systemd()
-        lab = Lab(directory, layer, count)
+        lab = Lab(directory, layer, count, outsiders)
         request.addfinalizer(lambda: lab.save_journals(request.node.log_directory))
         return lab
 

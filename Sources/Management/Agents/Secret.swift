@@ -23,11 +23,14 @@ package struct Secret: Sendable, Equatable, CustomStringConvertible {
     /// Names the secret for log messages. It never includes the value.
     package var description: String { "the secret \(parameter) of \(resource)" }
 
-    /// Replaces every occurrence of the secret `values` in `text` with asterisks. Values of one or two characters are
-    /// not replaced: they also occur in ordinary words, where the asterisks would give them away.
-    package static func conceal(_ values: [String], in text: String) -> String {
-        // Replace longer values first, because one may contain another.
-        values.filter { $0.count > 2 }.sorted { $0.count > $1.count }.reduce(text) { $0.replacing($1, with: "******") }
+    /// Returns what to store in place of a secret that was changed at `present`, or `nil` to keep that.
+    ///
+    /// - Parameter isCopy: Whether this secret comes from a disk, and loses against a newer one. Otherwise, it always
+    ///   wins, and gets a later time even if the nodes' clocks disagree.
+    package func replacing(oneChangedAt present: WallTime?, isCopy: Bool) -> Secret? {
+        guard let present, present >= changed else { return self }
+        let later = WallTime(seconds: present.seconds + 1, nanoseconds: present.nanoseconds)
+        return isCopy ? nil : Secret(resource: resource, parameter: parameter, value: value, changed: later)
     }
 
     /// Whether the resource and parameter are safe to use as directory and file names.
@@ -71,16 +74,5 @@ extension AgentInvocation {
         }
         if !standardInput.isEmpty { standardInput = input }
         return runsWithoutSecrets ? nil : missing
-    }
-}
-
-extension AgentOutcome {
-    /// Removes secret values from the agent's output, which ends up in logs, the CIB and reports.
-    ///
-    /// - Parameter keepsOutput: Whether standard output is data that must stay intact, such as a fence device's host
-    ///   list.
-    package mutating func conceal(_ values: [String], keepsOutput: Bool) {
-        errorOutput = Secret.conceal(values, in: errorOutput)
-        if !keepsOutput { output = Secret.conceal(values, in: output) }
     }
 }

@@ -66,8 +66,10 @@ private struct LocationScores {
 extension ConfigurationReader {
     /// Returns the configured nodes that location constraints ban a primitive from: those with a negative total score
     /// and, in an asymmetric cluster, those with no score.
-    package func bannedNodes(of primitive: ConfiguredPrimitive) -> [String] {
-        let names = nodes.compactMap { $0["uname"] }
+    ///
+    /// - Parameter candidates: The nodes to consider instead of those in the `nodes` section.
+    package func bannedNodes(of primitive: ConfiguredPrimitive, among candidates: [String]? = nil) -> [String] {
+        let names = candidates ?? nodes.compactMap { $0["uname"] }
         let constraints = configuration.child("constraints")?.children("rsc_location") ?? []
         let hasRules = constraints.contains { $0.child("rule") != nil }
         var locations = LocationScores(

@@ -51,16 +51,12 @@ package struct SecretDirectory: Sendable {
 
     /// Writes a secret to disk.
     ///
-    /// - Parameter isCopy: Whether the secret was copied from another node. If true, a newer local secret is kept. If
-    ///   false, the local secret is always replaced, and the new one gets a later timestamp even if the nodes' clocks
-    ///   disagree.
+    /// - Parameter isCopy: Whether the secret was copied from another node. See `Secret.replacing`.
     package func store(_ secret: Secret, isCopy: Bool) throws(SystemCallFailure) {
         let file = file(secret)
         guard secret.isWellFormed else { throw SystemCallFailure("cannot create \(file)", code: EINVAL) }
-        var changed = secret.changed
-        if let present = changeTime(of: secret), present >= changed {
-            if isCopy { return }
-            changed = WallTime(seconds: present.seconds + 1, nanoseconds: present.nanoseconds)
+        guard let changed = secret.replacing(oneChangedAt: changeTime(of: secret), isCopy: isCopy)?.changed else {
+            return
         }
         for directory in [path, "\(path)/\(secret.resource)"] {
             try Directory.create(directory, mode: 0o700, parentMode: 0o750)

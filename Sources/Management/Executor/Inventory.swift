@@ -48,7 +48,9 @@ package struct Inventory: Sendable, Equatable {
     var lastCall: Int32 { items.values.map(\.lastCall).max() ?? 0 }
 
     /// The resources that may be running, and would outlive the daemon.
-    var resourcesThatMayRun: [String] { items.filter { !$0.value.endsWithDaemon && $0.value.mayBeActive }.map(\.key) }
+    package var resourcesThatMayRun: [String] {
+        items.filter { !$0.value.endsWithDaemon && $0.value.mayBeActive }.map(\.key)
+    }
 
     /// Returns the node's operation history as `lrm_resource` elements, sorted by ID. Those that a probe should confirm
     /// are marked (see `UnverifiedHistory`), and resources that are not listed are probed anyway.

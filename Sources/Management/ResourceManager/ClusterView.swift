@@ -1,3 +1,4 @@
+internal import AccessControl
 import Agents
 import CIB
 import CIBReading
@@ -13,6 +14,7 @@ struct ClusterView {
     let document: CIBDocument
     let configuration: NormalizedConfiguration
     let options: ClusterOptions
+    let secrets: SecretValues
     let phase: NodeLifecycle.Phase
     let incarnation: UInt64
     /// The processes in the CPG group that the resource managers of all nodes join. Unlike `members`, this includes

@@ -43,11 +43,10 @@ enum ComponentEffect {
     // The remaining cases complete a client request.
 
     case changeForClient(CIBChange, RequestID, ClientRequest)
-    /// Sends the node's status in response to a client request. The second value is the client's ACL access, which
-    /// filters the status; it is `nil` for an unrestricted client.
-    case respondWithStatus(RequestID, NodeStateAccess?)
+    /// Sends the node's status in response to a client request.
+    case respondWithStatus(RequestID)
     /// Like `respondWithStatus`, but sends the link matrix.
-    case respondWithNetwork(RequestID, NodeStateAccess?)
+    case respondWithNetwork(RequestID)
     case changeFiles(ClusterFileChange, RequestID)
     case runTask(NodeTask, NodeID, RequestID)
     case beginShutdown(leavesLast: Bool)

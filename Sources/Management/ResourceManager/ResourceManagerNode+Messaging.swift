@@ -142,6 +142,7 @@ extension ResourceManagerNode {
             confirm(number, from: sender)
         case .secret(let secret, let number):
             let client = sender == settings.member ? requests.removeClient(awaiting: number) : nil
+            configuration.secrets.learn([secret], areCopies: number == 0)
             emit(.storeSecret(secret, isCopy: number == 0, for: client))
         case .deviceCheckRequested(let check): tellFencer(.checkRequested(check))
         case .deviceChecked(let check, let complaint):

@@ -53,43 +53,7 @@ extension ResourceManagerNode {
         return status
     }
 
-    /// Returns the status without the nodes and resources that a client's ACLs hide.
-    func status(visibleWith access: NodeStateAccess?) -> NodeStatus {
-        var status = status
-        guard let access else { return status }
-        let keys = transitions.inFlight.entries.map(\.key)
-        let hidden = Set(keys.filter { access.hiddenResources.contains($0.resource) }.map(\.description))
-        status.pendingActions.removeAll { access[$0.node] == .none || hidden.contains($0.operation) }
-        status.fencing.removeAll { access[$0.target] == .none }
-        status.disabledAtBoot.removeAll { access[$0] == .none }
-        status.defects = status.defects.filter { access[$0.key] != .none }
-        status.retries = status.retries.filter { !access.hiddenResources.contains(baseName($0.key)) }
-        let hiddenPrimitives = Set(access.hiddenResources.map(baseName))
-        status.outages = status.outages.filter { !hiddenPrimitives.contains($0.key) }
-        status.findings = status.findings.filter { access[$0.key] != .none }.mapValues { findings in
-            findings.filter { $0.kind != .file && !hiddenPrimitives.contains($0.subject) }
-        }
-        status.network?.hideNodes { access[$0] == .none }
-        status.pauses.removeAll { access[$0.node] == .none }
-        status.delayedRestarts.removeAll { access[$0.node] == .none || access.hiddenResources.contains($0.resource) }
-        for (node, _) in status.witness?.problems ?? [:] where access[node] == .none {
-            status.witness?.problems[node] = nil
-        }
-        status.diskFailures.removeAll { access[$0.node] == .none }
-        status.lateNodes.removeAll { access[$0.node] == .none }
-        status.duplicateNodes.removeAll { access[$0] == .none }
-        status.unreleasedWork.removeAll {
-            access[$0.node] == .none || !access.hiddenResources.isDisjoint(with: $0.resources)
-        }
-        return status
-    }
-
-    /// Returns the link matrix without the nodes that a client's ACLs hide.
-    func networkMap(visibleWith access: NodeStateAccess?) -> NetworkMap {
-        var map = detection.network.map(name: cluster.name(of:))
-        if let access { map.hideNodes { access[$0] == .none } }
-        return map
-    }
+    var networkMap: NetworkMap { detection.network.map(name: cluster.name(of:)) }
 
     private var statusPhase: NodeStatus.Phase {
         switch lifecycle.phase {

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AccessControl
 internal import Agents
 package import CIB
 package import ClusterTypes
@@ -105,7 +106,8 @@ package struct ResourceManagerNode: Sendable {
     var cluster: ClusterView {
         ClusterView(
             settings: settings, document: document, configuration: configuration.running,
-            options: configuration.options, phase: lifecycle.phase, incarnation: lifecycle.incarnation,
+            options: configuration.options, secrets: configuration.secrets.values, phase: lifecycle.phase,
+            incarnation: lifecycle.incarnation,
             groupMembers: channel.view?.members ?? [], members: membership.members, isSettled: isSettled,
             isSettledDC: isSettledDC, isControllerActive: controller.isActive, isQuorate: quorum.isQuorate,
             ring: quorum.view?.ring.sequence ?? 0, holdings: fencing.fencer.holdings,
@@ -127,13 +129,7 @@ package struct ResourceManagerNode: Sendable {
         case .storeFailed(let id, let reason):
             emit(.arm(.store, after: CIBReplica.storeTimeout))
             tellReplica(.storeFailed(id, reason))
-        case .agentFinished(.executor(let run), let outcome):
-            // The DC must know that this node's clock has been set before it reads a time from it.
-            if isSettled { perform(health.reportClock(at: now, wallTime: wallTime)) }
-            tellExecutor(of: nil, .agentFinished(run, outcome))
-        case .agentFinished(.fencer(let run), let outcome): tellFencer(.agentFinished(run, outcome))
-        case .agentFinished(.alert(let run), let outcome): alertFinished(run, outcome)
-        case .agentFinished(.task(let run), let outcome): perform(tasks.finished(run, outcome, in: cluster))
+        case .agentFinished(let run, let outcome): agentFinished(run, configuration.secrets.values.masking(outcome))
         case .linksRead(let dead): perform(operations.links.linksRead(dead: dead, in: cluster))
         case .resourceChanged(let event):
             guard operations.watched.triggersMonitor(event) else { break }
@@ -143,6 +139,7 @@ package struct ResourceManagerNode: Sendable {
         case .remoteConnectionChanged(let change): tellConnection(to: change.socket.node, .socketChanged(change))
         case .remoteClientReply(let message, let name): tellConnection(to: name, .answered(message))
         case .secretsRead(let secrets):
+            configuration.secrets.learn(secrets, areCopies: true)
             if channel.view != nil { for secret in secrets { send(.secret(secret, number: 0)) } }
         case .filesChanged(let order, let refusal):
             if channel.view != nil { send(.changedFiles(order, refusal: refusal)) }
@@ -166,6 +163,18 @@ package struct ResourceManagerNode: Sendable {
         case .applicationsConnected: fencing.applicationsConnected()
         case .shutdownRequested: beginShutdown()
         case .lockHoldersStopped: lifecycle.shutdown.lockHoldersStopped()
+        }
+    }
+
+    private mutating func agentFinished(_ run: AgentRun, _ outcome: AgentOutcome) {
+        switch run {
+        case .executor(let run):
+            // The DC must know that this node's clock has been set before it reads a time from it.
+            if isSettled { perform(health.reportClock(at: now, wallTime: wallTime)) }
+            tellExecutor(of: nil, .agentFinished(run, outcome))
+        case .fencer(let run): tellFencer(.agentFinished(run, outcome))
+        case .alert(let run): alertFinished(run, outcome)
+        case .task(let run): perform(tasks.finished(run, outcome, in: cluster))
         }
     }
 
@@ -237,8 +246,8 @@ package struct ResourceManagerNode: Sendable {
             case .runTask(let task, let node, let id): perform(tasks.request(task, on: node, for: id))
             case .reevaluateRules: if configuration.hasRules { evaluateRules() }
             case .changeForClient(let change, let id, let request): submit(change, for: .client(id, request))
-            case .respondWithStatus(let id, let access): emit(.respond(id, .status(status(visibleWith: access))))
-            case .respondWithNetwork(let id, let access): emit(.respond(id, .network(networkMap(visibleWith: access))))
+            case .respondWithStatus(let id): emit(.respond(id, .status(status)))
+            case .respondWithNetwork(let id): emit(.respond(id, .network(networkMap)))
             case .changeFiles(let change, let id): perform(clusterFiles.propose(change, for: id, in: cluster))
             case .beginShutdown(let leavesLast): beginShutdown(leavesLast: leavesLast)
             case .depart: perform(lifecycle.depart(ring: channel.view?.ring, in: cluster))
@@ -247,7 +256,9 @@ package struct ResourceManagerNode: Sendable {
     }
 
     mutating func emit(_ effect: Effect) {
-        if lifecycle.phase != .ended { pending.append(effect) }
+        guard lifecycle.phase != .ended else { return }
+        guard case .respond(let id, let response) = effect else { return pending.append(effect) }
+        pending.append(.respond(id, requests.filter(response, to: id, in: document)))
     }
 
     mutating func report(_ level: LogLevel, _ text: String) { emit(.report(level, text)) }
@@ -297,6 +308,10 @@ package struct ResourceManagerNode: Sendable {
     }
 
     private mutating func tellConnection(to name: String, _ event: RemoteConnection.Event) {
+        var event = event
+        if case .executionRequested(let run, let request) = event {
+            event = .executionRequested(run, remotes.adding(configuration.secrets, to: request, for: name, in: cluster))
+        }
         for effect in remotes.tellConnection(to: name, event) {
             perform(remotes.handle(effect, of: name, monitors: operations.recurringOperations(of: name), in: cluster))
         }

@@ -227,6 +227,7 @@ extension Session {
         try reportImpact(draft, consequences)
         invalidateCachedCIB()
         try changeWithRollback(plan.operations, expecting: plan.needsSameVersion ? draft.base.version : nil)
+        for text in RootPower.warnings(from: draft.base.root, to: draft.edited) { once(text, console.warning) }
         if !checks {
             // Report only the problems that this change introduces.
             let vain = { CIBProblem.ineffectiveSettings(in: $0) + CIBProblem.fencingProblems(in: $0) }
@@ -246,7 +247,8 @@ extension Session {
     ) throws(CommandFailure) {
         var version: CIBVersion?
         // A user who can read only part of the CIB cannot predict the effects.
-        if let present = try? connection().document() {
+        let present = try? connection().document()
+        if let present {
             try reportImpact([operation], insteadOf: present, consequences)
             // A replacement must not overwrite what others changed while the user was being asked.
             if case .replace = operation, commandLine.isEmpty, console.isTerminal, present.root["epoch"] != nil {
@@ -256,6 +258,9 @@ extension Session {
         try changeWithRollback([operation], expecting: version)
         if warnsAboutIneffectiveSettings, let document = try? connection().document() {
             warn(of: CIBProblem.ineffectiveSettings(of: operation, in: document))
+            for text in RootPower.warnings(from: (present ?? document).root, to: document.root) {
+                once(text, console.warning)
+            }
         }
         try waitIfAsked()
     }

@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import ClusterCommands
 internal import CommandLineSupport
 
@@ -50,6 +51,6 @@ struct CommandHistory {
         let words = command.lowercased().split { $0.isWhitespace || "\"'\\".contains($0) }
         let isAboutPasswords = words.contains { $0.contains("secret") || $0.contains("passw") }
         return isAboutPasswords && words.contains("set")
-            || words.contains { word in word.contains("=") && Redaction.isSensitive(word.prefix { $0 != "=" }) }
+            || words.contains { word in word.contains("=") && SecretValues.isSensitive(word.prefix { $0 != "=" }) }
     }
 }

@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import Accounts
 internal import Agents
 internal import ClusterConfiguration
@@ -62,7 +63,7 @@ private struct Delivery {
             transfer.body = Array(notice.text.utf8)
             status = try transfer.perform().status
         } catch {
-            throw CommandFailure(.unavailable, Secret.conceal([address, password ?? ""], in: error.description))
+            throw CommandFailure(.unavailable, SecretValues([address, password ?? ""]).masking(error.description))
         }
         // The body is not shown, because users who may read the status could otherwise read any internal page.
         if !(200..<300).contains(status) {

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AccessControl
 internal import Accounts
 internal import CIB
 internal import ClusterClient

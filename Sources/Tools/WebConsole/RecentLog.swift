@@ -1,7 +1,7 @@
-internal import ClusterCommands
+internal import AccessControl
+internal import Applications
 internal import ClusterSession
 internal import CommandLineSupport
-internal import ConfigurationLanguage
 internal import JSONText
 internal import ToolReports
 
@@ -15,20 +15,13 @@ struct RecentLog {
 
     /// Throws `.insufficientPrivileges` unless the user may read everything that the log can reveal.
     init(_ request: JSON, _ cluster: UserCluster) throws(CommandFailure) {
-        let draft = try cluster.dryRun().session.currentDraft()
-        let isPermitted: Bool
         if request["node"] != nil {
-            let name = try WebAction.name(request["node"])
-            isPermitted = cluster.mayReadEvents
-            words = ["history", "events", name, "--since=7d"]
+            words = ["history", "events", try WebAction.name(request["node"]), "--since=7d"]
+            try cluster.require(.output(of: nil, on: nil))
         } else {
             let id = try WebAction.name(request["resource"])
-            _ = try draft.requireResource(id)
-            isPermitted = try cluster.mayReadAll(ofResource: id)
             words = ["resource", "log", id]
-        }
-        guard isPermitted else {
-            throw CommandFailure(.insufficientPrivileges, "this log can contain information that your ACLs hide")
+            try cluster.require(.output(of: try primitives(in: id, cluster.dryRun().session), on: nil))
         }
     }
 

@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import Agents
 internal import CIB
 internal import ClusterCommands
@@ -29,8 +30,18 @@ enum WebEndpoint: String {
     /// The preview of a change, and its execution.
     case plan, `do`
 
+    /// What a user needs at least. The daemon checks each request that is then made on the user's behalf.
+    private var permission: Permission {
+        switch self {
+        case .explain, .resource, .node, .log, .definition, .configuration, .applications, .history, .fencing, .network:
+            .cib(.read)
+        case .catalog, .form, .plan, .do: .cib(.write)
+        }
+    }
+
     /// Returns the response to a request. `output` collects the warnings of the user's connection.
     func answer(_ request: JSON, _ cluster: UserCluster, _ output: UserCluster.Output) throws -> JSON {
+        try cluster.require(permission)
         let session = cluster.dryRun().session
         switch self {
         case .explain:
@@ -71,7 +82,6 @@ enum WebEndpoint: String {
                 "rows": try ApplicationRows(document: connection.document(), activity: connection.activity()).json
             ])
         case .catalog:
-            try cluster.require(.write)
             return .object([
                 "templates": .array(
                     ServiceScript.all.map { .object(["name": .string($0.name), "summary": .string($0.summary)]) }),
@@ -83,7 +93,6 @@ enum WebEndpoint: String {
             let result = try ProtectForm(request, cluster).apply(request, output)
             return .object(["remarks": .strings(output.remarks), "result": .string(result)])
         case .form:
-            try cluster.require(.write)
             return try RequestedForm(request, session).json
         case .history:
             return try cluster.history(Int(request["newest"]?.integer ?? .max), HistoryPage.length).json(for: cluster)
@@ -137,8 +146,8 @@ enum WebEndpoint: String {
         }
         return .object([
             "constraints": .array(constraints), "may_create": .strings(mayCreate),
-            "may_protect": .bool(!cluster.isRestricted),
-            "may_change": .bool((try? cluster.require(.write)) != nil),
+            "may_protect": .bool(cluster.policy.grants(.preparingNodes)),
+            "may_change": .bool(cluster.policy.grants(.cib(.write))),
         ])
     }
 

@@ -7,7 +7,7 @@ import Testing
     static let cores: Set<String> = [
         "AISCheckpoints", "AISComponents", "AISEvents", "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISTypes",
         "Agents", "APIMessages", "CIB", "CIBReading", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing",
-        "Incidents", "URLText",
+        "AccessControl", "Incidents", "URLText",
         "JSONText", "NetworkConditions", "PostgreSQLRules", "WitnessProtocol",
         "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "Replication",
         "ResourceManager", "Scheduler", "Supervision", "Totem",

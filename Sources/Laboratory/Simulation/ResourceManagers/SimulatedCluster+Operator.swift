@@ -115,7 +115,9 @@ extension SimulatedCluster {
                     ))
             }
         case .refused(let failure): trace(node, "rejects change-\(request): \(failure)")
-        case .status, .network, .fencingHistory, .elements, .document, .text, .done, .groupsRequired: break
+        case .status, .network, .fencingHistory, .elements, .document, .text, .done, .eventsWithoutOutput,
+            .groupsRequired:
+            break
         }
     }
 

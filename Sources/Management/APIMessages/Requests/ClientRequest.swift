@@ -29,7 +29,8 @@ package enum ClientRequest: Sendable, Equatable {
     case status
     /// Asks for the link matrix. The answer is `.network`.
     case network
-    /// Asks whether the client may subscribe to the event stream. The answer is `.done` or `.refused`.
+    /// Asks whether the client may subscribe to the event stream. The answer is `.done`, `.eventsWithoutOutput` or
+    /// `.refused`.
     case followEvents
     /// Asks whether the ACLs allow the client to send a request of this size. The answer is `.done` or `.refused`. The
     /// server asks this before it parses a large request from a user who is restricted by ACLs.

@@ -23,6 +23,8 @@ package enum ClientResponse: Sendable, Equatable {
     case text(String)
     /// The request succeeded: for example, the attribute is set, the node is fenced, or the shutdown has begun.
     case done
+    /// The client may follow the events, but not see what agents have printed.
+    case eventsWithoutOutput
     case refused(ClientFailure)
     /// ACLs are enabled, so the server must look up the user's groups and then submit the request again.
     case groupsRequired

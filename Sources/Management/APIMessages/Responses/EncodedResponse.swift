@@ -58,7 +58,7 @@ package struct EncodedResponse: Sendable, Equatable {
                     "disk_failures": DiskFailure.json(failures), "warning": response.risk.map { .string($0.warning) },
                 ]))
         case .text(let text): self.init(200, json: .object(["output": .string(text)]))
-        case .done: self.init(200, json: .object([:]))
+        case .done, .eventsWithoutOutput: self.init(200, json: .object([:]))
         case .groupsRequired: self.init(RouteFailure(500, "failed", "cannot determine the user's groups"))
         case .refused(let failure): self.init(RouteFailure(failure))
         }

@@ -12,6 +12,8 @@ package struct ACLPermissions: Sendable {
         var level: AccessLevel
         var xpath: String
         var id: String?
+        /// Whether it names an existing element by its ID.
+        var isReference = false
     }
 
     let subject: ACLSubject
@@ -26,7 +28,7 @@ package struct ACLPermissions: Sendable {
     /// Reads the user's permissions regardless of whether ACLs are enabled.
     package init(evaluating document: CIBDocument, for subject: ACLSubject) {
         self.subject = subject
-        let entries = ACLUpgrade.rewritten(document.section(.accessRules)?.children ?? [])
+        let entries = Self.entries(in: document.root)
         let roles = entries.filter { entry in
             let name = entry["name"] ?? entry.id
             return switch entry.name {
@@ -38,6 +40,16 @@ package struct ACLPermissions: Sendable {
         // A role that does not exist grants nothing.
         permissions = entries.filter { $0.name == "acl_role" && roles.contains($0.id) }.flatMap(\.children)
             .compactMap(Permission.init)
+    }
+
+    /// Reads the permissions of one `acl_role`.
+    init(role: XMLElement) {
+        (subject, permissions) = (ACLSubject(user: role.id ?? ""), role.children.compactMap(Permission.init))
+    }
+
+    /// Returns the roles, users and groups of a `cib` element, in the current syntax.
+    static func entries(in root: XMLElement) -> [XMLElement] {
+        ACLUpgrade.rewritten(root.child("configuration")?.child("acls")?.children ?? [])
     }
 
     /// The highest access level that any of the user's permissions grants. A request that needs more can be denied
@@ -69,6 +81,7 @@ extension ACLPermissions.Permission {
         }
         let (type, reference) = (element["object-type"], element["reference"])
         guard type != nil || reference != nil else { return nil }
+        isReference = reference != nil
         let conditions = [
             reference.map { $0.contains("'") ? "@id=\"\($0)\"" : "@id='\($0)'" },
             element["attribute"].map { "@\($0)" },

@@ -24,7 +24,7 @@ struct HiddenContent {
 
     private var elements: [(original: XMLElement, marked: [XMLElement.Attribute])] = []
     private var comments: [String] = []
-    private var digests: ParameterDigests?
+    private var status: RevealingStatus?
     /// The CIB as it was before the user's edits, with the unreadable content already taken out.
     private var before: XMLElement
 
@@ -32,11 +32,11 @@ struct HiddenContent {
     ///
     /// - Parameter access: The user's access to `root`.
     /// - Returns: `nil` if the user may read everything.
-    init?(takenFrom root: inout XMLElement, by access: AccessTree) {
+    init?(takenFrom root: inout XMLElement, by access: AccessTree, takesExitReasons: Bool) {
         if access.isFullyReadable { return nil }
         before = root
         take(from: &root, access, keeping: Self.keptRootNames)
-        if ParameterDigests.areHidden(in: root, by: access) { digests = ParameterDigests(takenFrom: &root) }
+        status = RevealingStatus(takenFrom: &root, of: before, by: access, takesExitReasons: takesExitReasons)
         before = root
     }
 
@@ -62,7 +62,7 @@ struct HiddenContent {
     func restore(in root: inout XMLElement, by rules: ACLPermissions) throws(CIBFailure) {
         guard Self.keepsMarks(before, root) else { throw .hiddenElement }
         guard uses(in: root).isSubset(of: uses(in: before)) else { throw .hiddenElement }
-        digests?.restore(in: &root)
+        status?.restore(in: &root)
         let edited = root
         try restore(in: &root)
         guard staysHidden(edited, try rules.access(to: root)) else { throw .hiddenElement }

@@ -9,7 +9,7 @@ extension ACLPermissions {
     package func visiblePart(of root: XMLElement) throws(CIBFailure) -> XMLElement {
         let access = try visibleAccess(to: root)
         var part = access.visiblePart(of: root)
-        if ParameterDigests.areHidden(in: root, by: access) { ParameterDigests(takenFrom: &part) }
+        RevealingStatus(takenFrom: &part, of: root, by: access)
         return part
     }
 

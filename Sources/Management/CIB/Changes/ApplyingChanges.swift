@@ -13,7 +13,7 @@ extension CIBDocument {
     /// A client's change is subject to `CIBLimits` and to a work budget, which limits its CPU time. The budget is four
     /// times that of the dry run (`rehearse`), because the CIB may have changed since then.
     ///
-    /// - Parameter protectsRecords: Whether a client's change is subject to `ProtectedRecords` and `PrivilegedSetting`,
+    /// - Parameter protectsRecords: Whether a client's change is subject to `ProtectedRecords` and `ChangeEffects`,
     ///   which 1.0.0 does not know.
     /// - Throws: `CIBFailure`, in which case the CIB is unchanged.
     @discardableResult
@@ -73,7 +73,7 @@ extension CIBDocument {
             budget: workFactor.map { WorkBudget(forRequestOn: root, isRestricted: isRestricted, factor: $0) })
         let access = try rules?.access(to: root)
         var draft = self
-        let hidden = access.flatMap { HiddenContent(takenFrom: &draft.root, by: $0) }
+        let hidden = access.flatMap { HiddenContent(takenFrom: &draft.root, by: $0, takesExitReasons: protectsRecords) }
         trace.hasHiddenContent = hidden != nil
         for operation in change.operations { try draft.edit(operation.reducedToTargetSection, &trace) }
         if let rules { try hidden?.restore(in: &draft.root, by: rules) }
@@ -88,8 +88,9 @@ extension CIBDocument {
         }
         if change.isFromClient { try StatusSectionCheck.check(draft.status, madeFrom: status) }
         if trace.isLimited { try ExpandedCIBSize.check(draft.root, madeFrom: root) }
-        if let rules, protectsRecords, trace.changedConfiguration {
-            try PrivilegedSetting.refuseAdditions(from: configuration, to: draft.configuration, by: rules.subject.user)
+        if let rules, let access, protectsRecords {
+            try ChangeEffects(old: self, new: draft, rules: rules, access: access).check(
+                isFromClient: change.isFromClient)
         }
         if trace.changedConfiguration || change.isFromClient && draft.outline != outline {
             draft.root.completeSections()

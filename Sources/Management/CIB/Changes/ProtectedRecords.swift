@@ -53,7 +53,8 @@ package struct ProtectedRecords {
         guard edited.count <= Self.countLimit else {
             throw CIBFailure(.malformed, "the CIB can have at most \(Self.countLimit) replication records")
         }
-        guard change.origin.client == ReplicationRecord.writer else {
+        // Any client can claim that name, but the agent runs as root.
+        guard change.origin.client == ReplicationRecord.writer, change.subject == nil else {
             document.root.withChild("configuration") { restore(in: &$0) }
             guard document.configuration == original, !change.operations.contains(where: \.replacesElements) else {
                 return

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AccessControl
 internal import CIB
 internal import CLinux
 internal import ClientRights
@@ -62,6 +63,8 @@ final class Connection {
     /// The client's identity if it has subscribed to the event stream and ACLs apply to it, and otherwise `nil`. It is
     /// kept so that the client's access can be checked again when the configuration changes.
     private var restrictedSubscriber: ClientIdentity?
+    /// Whether the events that this client receives may quote agents.
+    private(set) var seesOutput = true
     /// The ID of the request that is waiting for the resource manager's response, or `nil` if there is none.
     private(set) var pendingRequest: RequestID?
     /// Cancels the work of the extension that is serving the current request, if one is.
@@ -188,7 +191,7 @@ extension Connection {
 
     /// Checks the ACLs before more of a restricted user's request body is read, and before any of it is parsed.
     private func checkSize() {
-        guard let request, request.identity.subject != nil, request.body.count > request.permittedSize else { return }
+        guard let request, !request.identity.isPrivileged, request.body.count > request.permittedSize else { return }
         // A chunked body does not announce its size, so the size is checked in increments.
         let step = RequestLimits.smallRequest
         let announced = request.head.values("content-length").first.flatMap { Int($0) }
@@ -214,11 +217,7 @@ extension Connection {
         guard peerUser.isAllowed else { return nil }
         var identity = ClientIdentity(user: peerUser.name, client: Self.clientName(head), subject: peerUser.subject)
         identity.requiresDurability = head.values("lockstep-durability").first == "required"
-        // Only an unrestricted user may act on behalf of another user.
-        if peerUser.subject == nil, let other = head.values("lockstep-user").first, !other.isEmpty {
-            (identity.user, identity.subject) = (other, ACLSubject(restricted: other, groups: []))
-        }
-        return identity
+        return identity.acting(as: head.values("lockstep-user").first)
     }
 
     /// Returns the client's name: the first word of `User-Agent`, up to 64 printable characters.
@@ -242,7 +241,7 @@ extension Connection {
             case .request(let pendingRequest):
                 self.pendingRequest = table.ask(pendingRequest, by: request.identity, for: self)
             case .events:
-                guard request.identity.subject != nil else { return beginStream() }
+                guard !request.identity.isPrivileged else { return beginStream() }
                 restrictedSubscriber = request.identity
                 checkEventStreamAccess()
             }
@@ -297,6 +296,7 @@ extension Connection {
     /// Checks whether the ACLs let the client read the event stream. This is repeated after each configuration change.
     func checkEventStreamAccess() {
         guard let restrictedSubscriber, pendingRequest == nil else { return }
+        seesOutput = false
         pendingRequest = table.ask(.followEvents, by: restrictedSubscriber, for: self)
     }
 
@@ -308,9 +308,10 @@ extension Connection {
     /// Handles the result of the ACL check for the event stream: starts or continues the stream, or denies it.
     func decide(_ response: ClientResponse) {
         pendingRequest = nil
+        seesOutput = response == .done
         switch (state, response) {
-        case (.waiting, .done): beginStream()
-        case (.streaming, .done): break
+        case (.waiting, .done), (.waiting, .eventsWithoutOutput): beginStream()
+        case (.streaming, .done), (.streaming, .eventsWithoutOutput): break
         case (.streaming, _): return close()
         default: send(EncodedResponse(response, to: .followEvents))
         }

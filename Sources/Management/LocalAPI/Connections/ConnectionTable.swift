@@ -119,7 +119,7 @@ final class ConnectionTable {
         guard !readers.isEmpty else { return }
         let line = event.line
         // The order does not matter, because subscribers are independent of each other.
-        for reader in readers.values { reader.sendEvent(line) }
+        for reader in readers.values { reader.sendEvent(reader.seesOutput ? line : event.withoutOutput.line) }
         if event.kind.concernsConfiguration {
             rights.configurationChanged()
             for reader in readers.values { reader.checkEventStreamAccess() }

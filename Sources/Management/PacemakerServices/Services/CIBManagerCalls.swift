@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AccessControl
 import CIB
 import ClusterTypes
 import ResourceManager
@@ -51,12 +52,7 @@ enum CIBManagerCalls {
     /// Returns the identity to use for a request. A client running as root or the cluster user may act on behalf of
     /// another user.
     static func identity(of call: ClientCall, _ identity: ClientIdentity) -> ClientIdentity {
-        guard identity.subject == nil, call.ipcClient.service.returnsWholeCIB, let user = call["cib_user"],
-            let subject = ACLSubject(restricted: user, groups: [])
-        else { return identity }
-        var other = ClientIdentity(user: user, client: identity.client, subject: subject)
-        other.requiresDurability = identity.requiresDurability
-        return other
+        call.ipcClient.service.returnsWholeCIB ? identity.acting(as: call["cib_user"]) : identity
     }
 
     private static func options(_ call: ClientCall) -> Options {

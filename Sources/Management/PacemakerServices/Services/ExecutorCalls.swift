@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AccessControl
 import Agents
 import ClusterTypes
 import ResourceManager
@@ -11,7 +12,7 @@ enum ExecutorCalls {
 
     static func serve(_ call: ClientCall) -> Step {
         // Running an agent is equivalent to root access, and parameters may be secret.
-        let isTrusted = call.ipcClient.identity.subject == nil
+        let isTrusted = call.ipcClient.identity.isPrivileged
         let subject = call.content.child("lrmd_calldata")?.child("lrmd_rsc")
         let options = call["lrmd_callopt"].flatMap { Int($0) } ?? 0
         switch call["lrmd_op"] {

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AccessControl
 import CIB
 import ResourceManager
 import TransitionGraph
@@ -13,7 +14,7 @@ enum SchedulerCalls {
             return .acknowledge(call["crm_task"] == "hello" ? acknowledgement() : acknowledgement(2))
         }
         // The scheduler runs as root, so restricted users get status 4 (insufficient privileges).
-        guard call.ipcClient.identity.subject == nil else { return .acknowledge(acknowledgement(4)) }
+        guard call.ipcClient.identity.isPrivileged else { return .acknowledge(acknowledgement(4)) }
         let document = call.content.child("crm_xml")?.children.first ?? XMLElement("cib")
         return .acknowledge(acknowledgement(), then: .schedule(document) { .tell(reply(to: call, $0)) })
     }

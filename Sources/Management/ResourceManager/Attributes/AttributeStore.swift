@@ -70,6 +70,12 @@ struct AttributeStore: Sendable {
 
     func contains(_ name: String) -> Bool { attributes[name] != nil }
 
+    /// Returns whether a change leaves an existing attribute's `DampeningPolicy` as it is.
+    func changesOnlyValue(_ change: NodeAttributeChange) -> Bool {
+        attributes[change.name].map { change.part == .value || change.part == .both && change.delay == $0.policy.delay }
+            ?? false
+    }
+
     /// Checks that setting a private or dampened attribute would stay within the total size limit for such attributes.
     /// A change that does not make the value longer is always accepted.
     ///

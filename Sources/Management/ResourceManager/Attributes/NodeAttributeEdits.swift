@@ -33,7 +33,7 @@ struct NodeAttributeEdits {
             state["join"] != "member"
         else { return [] }
         let note = NodeAttributeChange(
-            node: change.node, name: JoinReport.deletionPrefix + change.name, value: "true", lifetime: .reboot)
+            node: change.node, name: ProvidedAttributes.deletionPrefix + change.name, value: "true", lifetime: .reboot)
         return try operations(for: note, node: node)
     }
 

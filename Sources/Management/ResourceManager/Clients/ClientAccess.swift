@@ -1,19 +1,17 @@
 internal import APIMessages
-import Agents
+internal import AccessControl
 import CIB
 import ClusterTypes
-import Fencing
 import XMLTree
 
-/// Checks one client's request against the ACLs, without changing anything.
+/// Applies the `AccessPolicy` to one client's request, without changing anything.
 ///
 /// A CIB change is checked here by a dry run on the local CIB. Every member checks it again when it applies the change.
 struct ClientAccess {
     let client: ClientIdentity
     let cluster: ClusterView
     let durability: DurabilityRule
-    /// The client's ACLs, or `nil` if it is unrestricted.
-    let rules: ACLPermissions?
+    let policy: AccessPolicy
     /// The user name and groups to attach to this client's CIB changes, so that every member can check the changes
     /// against the ACLs. `nil` if no check is needed.
     ///
@@ -31,138 +29,55 @@ struct ClientAccess {
         self.durability = durability
         self.client = client
         self.cluster = cluster
-        rules = client.subject.flatMap { ACLPermissions(in: cluster.document, for: $0) }
+        policy = AccessPolicy(for: client.subject, in: cluster.document)
         subject = client.subject.flatMap { cluster.document.restrictsAccess || !isSynchronized ? $0 : nil }
         isCIBCurrent = isSynchronized && !hasPendingChanges
     }
 
-    /// Throws if the client's ACLs do not permit the request.
-    ///
-    /// Fencing or stopping a node requires write access to its `node_state`. Subscribing to cluster events requires
-    /// read access to all nodes and resources in the status section, because an event can mention any of them.
+    /// Whether ACLs apply to the client.
+    var isRestricted: Bool { policy.rules != nil }
+
+    /// Throws if the policy does not permit the request, or if it exceeds a limit.
     func permit(_ request: ClientRequest, attributes: NodeAttributes) throws(ClientFailure) {
-        guard let rules else { return }
-        do { try rules.require(request.leastAccess) } catch { throw ClientFailure(error) }
-        let permission: Bool
-        switch request {
-        case .checkSize(let bytes):
-            guard bytes > RequestLimits.smallRequest else { return }
-            do { try rules.require(.write) } catch { throw ClientFailure(error) }
-            return try RequestLimits.check(
+        try policy.require(Permission(for: request, localNode: cluster.settings.nodeName))
+        try RequestLimits.check(request)
+        guard isRestricted else { return }
+        if case .setAttribute(let change) = request { try permitOutsideCIB(change, attributes) }
+        if case .checkSize(let bytes) = request, bytes > RequestLimits.smallRequest {
+            try policy.require(.cib(.write))
+            try RequestLimits.check(
                 "a request from a user restricted by ACLs", bytes: bytes, limit: RequestLimits.restrictedRequest)
-        case .queryCIB, .awaitCIB, .changeCIB, .setSecret, .shareSecrets, .changeFiles, .fencingConfiguration,
-            .registerFencing, .runTask:
-            return
-        case .setAttribute(let change):
-            try RequestLimits.check(request)
-            let isForUnknownNode = change.isForUnknownNode(in: cluster)
-            // An attribute that is kept outside the CIB has no element there for the ACLs to match.
-            guard attributes.isStored(change, in: cluster.document) || isForUnknownNode else {
-                // All members remember a deletion, even of an attribute that does not exist.
-                if change.isRemoval, change.part != .refresh { try dryRunRemoval(change) }
-                return
-            }
-            let states = try states(rules)
-            permission = isForUnknownNode ? states.section == .write : states[change.node] == .write
-            if permission { try dryRun(change) }
-        case .status, .network, .attributes, .fencingHistory, .cleanup, .refresh:
-            _ = try states(rules)
-            return
-        case .followEvents: permission = try states(rules).hidesNothing
-        case .reportFailure(let resource, let node), .reloadService(let resource, let node):
-            let states = try states(rules)
-            permission = states[node] == .write && !states.hiddenResources.contains(resource)
-        case .fence(let node, _, _, _, _), .confirmFenced(let node), .checkDevice(_, let node, _):
-            permission = try states(rules)[node] == .write
-        case .forgetFencing(let node):
-            let states = try states(rules)
-            permission = node.map { states[$0] } ?? states.section == .write
-        case .shutDown, .shutDownLast: permission = try states(rules)[cluster.settings.nodeName] == .write
         }
-        if permission { return }
-        throw ClientFailure(
-            .forbidden,
-            "the access rules do not permit user \"\(client.user)\" to do this: it needs "
-                + (request == .followEvents
-                    ? "kind=\"read\" for all nodes and resources in the status section"
-                    : "kind=\"write\" for the node's node_state"))
     }
 
-    /// Throws unless the client runs as root or hacluster.
-    ///
-    /// - Parameter action: Completes the error message "only root and hacluster may …", for example "manage secrets".
-    func requirePrivilege(to action: String) throws(ClientFailure) {
-        guard client.subject != nil else { return }
-        throw ClientFailure(.forbidden, "only root and hacluster may \(action), not user \"\(client.user)\"")
-    }
-
-    /// Throws unless the client may run a task on a node. Reading a log requires read access to the node, and to the
-    /// configuration and history of the resources.
-    func permit(_ task: NodeTask, on node: String) throws(ClientFailure) {
-        if task.kind == .notify { return try requirePrivilege(to: "test notifications") }
-        guard [.log, .readiness, .inspect, .unit].contains(task.kind) else {
-            return try requirePrivilege(to: "read or write the files of a node")
+    /// Checks what a change of an attribute does outside the CIB, where there is no element for the ACLs to match.
+    private func permitOutsideCIB(_ change: NodeAttributeChange, _ attributes: NodeAttributes) throws(ClientFailure) {
+        if change.isForUnknownNode(in: cluster) {
+            try policy.require(.control(of: nil))
+        } else if !attributes.isStored(change, in: cluster.document) {
+            // All members remember a deletion, even of an attribute that does not exist.
+            if change.isRemoval, change.part != .refresh { try dryRunRemoval(change) }
+            return
+        } else if !attributes.store.changesOnlyValue(change) {
+            // An attribute is private or dampened on all nodes or on none.
+            try policy.require(.control(of: change.node))
         }
-        guard let rules else { return }
-        guard task.kind == .log else {
-            throw ClientFailure(
-                .forbidden, "user \"\(client.user)\" is restricted by ACLs, and may not examine or prepare nodes")
-        }
-        let states = try states(rules)
-        var readable: Set<String> = []
-        try visibleCIB().child("configuration")?.child("resources")?.forEachDescendant {
-            // Of an element that is hidden but has visible children, only the ID is left.
-            if $0.name == "primitive", $0["type"] ?? $0["template"] != nil, let id = $0.id { readable.insert(id) }
-        }
-        readable.subtract(states.hiddenResources.map(baseName))
-        guard states[node] == .none || !task.arguments.allSatisfy(readable.contains) else { return }
-        throw ClientFailure(
-            .forbidden, "the access rules do not permit user \"\(client.user)\" to read this log on \(node)")
+        if change.part != .refresh { try dryRun(change) }
     }
 
     // MARK: - Reading
 
-    /// Returns the client's access to each node's state, or `nil` if it is unrestricted.
-    func nodeStates() throws(ClientFailure) -> NodeStateAccess? {
-        guard let rules else { return nil }
-        return try states(rules)
-    }
-
-    private func states(_ rules: ACLPermissions) throws(ClientFailure) -> NodeStateAccess {
-        do { return try rules.accessToStates(in: cluster.document) } catch { throw ClientFailure(error) }
-    }
-
-    /// Returns the part of the CIB that the client may read.
-    func visibleCIB() throws(ClientFailure) -> XMLElement {
-        let root = cluster.document.root
-        do throws(CIBFailure) { return try rules?.visiblePart(of: root) ?? root } catch { throw ClientFailure(error) }
-    }
-
     /// Returns the CIB elements that match an XPath expression, leaving out whatever the client's ACLs hide. If `xpath`
     /// is `nil`, returns the whole part of the CIB that the client may read.
     func elements(at xpath: String?) throws(ClientFailure) -> [XMLElement] {
-        let root = try visibleCIB()
+        let root = try policy.visibleCIB()
         guard let xpath else { return [root] }
         do throws(CIBFailure) {
-            let budget = rules == nil ? .unlimited : WorkBudget(forRequestOn: root, isRestricted: true)
+            let budget = !isRestricted ? .unlimited : WorkBudget(forRequestOn: root, isRestricted: true)
             let matches = try root.query(xpath: xpath, budget: budget)
-            if rules != nil { try CIBLimits.checkQueryResultSize(matches, from: root) }
+            if isRestricted { try CIBLimits.checkQueryResultSize(matches, from: root) }
             return matches
         } catch { throw ClientFailure(error) }
-    }
-
-    func visible(_ history: [FencingOutcome]) throws(ClientFailure) -> [FencingOutcome] {
-        guard let states = try nodeStates() else { return history }
-        return history.filter { states[$0.target] > .none }
-    }
-
-    func visible(nodeStates: [XMLElement]) throws(ClientFailure) -> [XMLElement] {
-        guard let rules else { return nodeStates }
-        var root = cluster.document.root
-        root.withChild("status") { $0.children = nodeStates }
-        do { return try rules.visiblePart(of: root).child("status")?.children ?? [] } catch {
-            throw ClientFailure(error)
-        }
     }
 
     // MARK: - Writing
@@ -225,22 +140,6 @@ struct ClientAccess {
             let isRestricted = change.subject != nil && cluster.document.restrictsAccess
             if isCIBCurrent || isRestricted || error.cause == .malformed { throw error }
             return nil
-        }
-    }
-}
-
-extension ClientRequest {
-    /// The minimum access level (read or write) for this type of request. A user who has that level nowhere in the CIB
-    /// is rejected without further checks.
-    fileprivate var leastAccess: AccessLevel {
-        switch self {
-        case .status, .network, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
-            .attributes, .runTask:
-            .read
-        case .registerFencing, .changeCIB, .cleanup, .refresh, .reportFailure, .reloadService, .setAttribute,
-            .setSecret, .shareSecrets,
-            .changeFiles, .fence, .checkDevice, .forgetFencing, .confirmFenced, .shutDown, .shutDownLast:
-            .write
         }
     }
 }

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AccessControl
 import Agents
 import CIB
 import ClusterTypes
@@ -23,6 +24,8 @@ struct ClientRequests: Sendable {
     private var lastFencing: UInt64 = 0
     /// The pending changes that must be answered with an error unless they are durable.
     private var strictChanges: Set<RequestID> = []
+    /// The requests of unprivileged clients, whose responses must be filtered.
+    private var unanswered: [RequestID: (request: ClientRequest, subject: ACLSubject)] = [:]
 
     // MARK: - New requests
 
@@ -30,11 +33,11 @@ struct ClientRequests: Sendable {
         _ request: ClientRequest, id: RequestID, access: ClientAccess, attributes: NodeAttributes,
         fencing: ClusterFencing
     ) -> [ComponentEffect] {
-        if access.rules != nil, !access.client.hasGroups { return [.respond(id, .groupsRequired)] }
+        if access.isRestricted, !access.client.hasGroups { return [.respond(id, .groupsRequired)] }
         let request = request.spellingNodeNames(as: access.cluster.configuredName)
         do {
             try access.permit(request, attributes: attributes)
-            try RequestLimits.check(request)
+            if let subject = access.client.subject { unanswered[id] = (request, subject) }
             return try execute(request, id: id, access: access, attributes: attributes, fencing: fencing)
         } catch {
             return [.respond(id, .refused(error))]
@@ -48,13 +51,13 @@ struct ClientRequests: Sendable {
         let cluster = access.cluster
         let done = ComponentEffect.respond(id, .done)
         switch request {
-        case .status: return [.respondWithStatus(id, try access.nodeStates())]
-        case .network: return [.respondWithNetwork(id, try access.nodeStates())]
+        case .status: return [.respondWithStatus(id)]
+        case .network: return [.respondWithNetwork(id)]
         case .followEvents, .checkSize: return [done]
         case .queryCIB(let xpath): return [.respond(id, .elements(try access.elements(at: xpath)))]
         case .awaitCIB(let version):
             let current = cluster.document.version
-            if version != current { return [.respond(id, .document(try access.visibleCIB(), current))] }
+            if version != current { return [.respond(id, .document(try access.policy.visibleCIB(), current))] }
             watches.append(Watch(id: id, client: access.client, version: version))
             return []
         case .changeCIB(let operations, let version):
@@ -81,13 +84,12 @@ struct ClientRequests: Sendable {
             return [.send(.reloadService(ServiceReload(resource: resource, node: node, key: key)))]
         case .runTask(let task, let name):
             try cluster.requireMembership()
-            try access.permit(task, on: name)
             return [.runTask(task, try cluster.requireUpgradedMember(name), id)]
         case .attributes:
-            return [.respond(id, .elements(try access.visible(nodeStates: attributes.elements(in: cluster.document))))]
+            let root = try access.policy.visibleCIB(nodeStates: attributes.elements(in: cluster.document))
+            return [.respond(id, .elements(root.child("status")?.children ?? []))]
         case .setAttribute(let change): return try setAttribute(change, id: id, access: access, attributes: attributes)
         case .setSecret(let resource, let parameter, let value):
-            try access.requirePrivilege(to: "manage secrets")
             try cluster.requireMembership()
             let secret = Secret(resource: resource, parameter: parameter, value: value, changed: cluster.wallTime)
             guard secret.isWellFormed else {
@@ -95,19 +97,16 @@ struct ClientRequests: Sendable {
             }
             return [.send(.secret(secret, number: awaitMessage(for: id)))]
         case .shareSecrets:
-            try access.requirePrivilege(to: "manage secrets")
             try cluster.requireMembership()
             return [.emit(.readSecrets), done]
         case .changeFiles(let change):
-            try access.requirePrivilege(to: "change corosync.conf or the key")
             try cluster.requireMembership()
             return [.changeFiles(change, id)]
         case .fencingConfiguration:
-            var root = try access.visibleCIB()
-            if access.rules == nil { root.withChild("configuration") { $0 = fencing.registered.added(to: $0) } }
+            var root = try access.policy.visibleCIB()
+            if !access.isRestricted { root.withChild("configuration") { $0 = fencing.registered.added(to: $0) } }
             return [.respond(id, .elements([root]))]
         case .registerFencing(let element):
-            try access.requirePrivilege(to: "register fence devices")
             try cluster.requireMembership()
             guard RegisteredFencing.accepts(element) else {
                 throw ClientFailure(
@@ -146,9 +145,7 @@ struct ClientRequests: Sendable {
         case .fencingHistory:
             // An operation that turned out to be unnecessary is neither a success nor a failure.
             let outcomes = fencing.fencer.history.filter { !$0.wasAlreadyDown && $0.result != .spared }
-            return [
-                .respond(id, .fencingHistory(try access.visible(outcomes)))
-            ]
+            return [.respond(id, .fencingHistory(outcomes))]
         case .forgetFencing(let node):
             try cluster.requireMembership()
             return [.send(.fencingForgotten(target: node)), done]
@@ -235,6 +232,12 @@ struct ClientRequests: Sendable {
     }
 
     // MARK: - Waiting requests
+
+    /// Returns what the client may see of a response, by the ACLs that are in effect now.
+    mutating func filter(_ response: ClientResponse, to id: RequestID, in document: CIBDocument) -> ClientResponse {
+        guard let (request, subject) = unanswered.removeValue(forKey: id) else { return response }
+        return AccessPolicy(for: subject, in: document).filter(response, to: request)
+    }
 
     var hasWatches: Bool { !watches.isEmpty }
 
@@ -351,20 +354,5 @@ extension ClusterView {
     fileprivate func requireNode(_ name: String) throws(ClientFailure) -> NodeStateID {
         if let owner = stateOwner(named: name) { return owner }
         throw ClientFailure(.notFound, "there is no node \"\(name)\" in the cluster")
-    }
-}
-
-extension ClientFailure {
-    init(_ failure: CIBFailure) {
-        let code: Code =
-            switch failure.code {
-            case .versionConflict, .olderVersion: .versionConflict
-            case .notFound: .notFound
-            case .forbidden: .forbidden
-            case .superseded: .failed
-            case .alreadyExists: .exists
-            case .badRequest, .malformed, .schemaViolation, .patchMismatch, .unknownSchema: .invalid
-            }
-        self.init(code, failure.description, cause: failure.code)
     }
 }

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AccessControl
 import CIB
 import XMLTree
 

@@ -13,6 +13,7 @@ struct ActiveConfiguration: Sendable {
     /// Whether the cluster options, alerts or constraints contain any `rule`, and must therefore be evaluated
     /// repeatedly.
     private(set) var hasRules = false
+    var secrets = KnownSecrets()
     private var remarks = ConfigurationWarnings()
 
     init(settings: ManagerSettings) { self.settings = settings }
@@ -27,6 +28,7 @@ struct ActiveConfiguration: Sendable {
         let previous = running.document.configuration
         running = NormalizedConfiguration(document, after: running)
         let current = running.document.configuration
+        secrets.configurationChanged(to: running.plain.configuration)
         if ResourceDependencies.sections.contains(where: { current.child($0) != previous.child($0) }) {
             dependencies = ResourceDependencies(configuration: current)
         }

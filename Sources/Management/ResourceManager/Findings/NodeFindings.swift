@@ -1,4 +1,5 @@
 import APIMessages
+internal import AccessControl
 import ClusterTypes
 
 /// Shares what this node has found out about its resources and alerts, and keeps what the other members have shared.
@@ -28,7 +29,9 @@ struct NodeFindings: Sendable {
     mutating func replace(_ source: Source, with findings: [NodeFinding], in cluster: ClusterView) -> [ComponentEffect]
     {
         own[source] = findings.prefix(Self.limits.count).map {
-            let detail = String(decoding: $0.detail.utf8.prefix(Self.limits.detail), as: UTF8.self)
+            let isQuoted = [.output, .notReady, .notValidated, .obstacle].contains($0.kind)
+            let text = isQuoted ? cluster.secrets.masking($0.detail) : $0.detail
+            let detail = String(decoding: text.utf8.prefix(Self.limits.detail), as: UTF8.self)
             return NodeFinding(subject: $0.subject, kind: $0.kind, detail: detail)
         }
         return share(in: cluster)

@@ -1,4 +1,5 @@
 import APIMessages
+internal import AccessControl
 import Agents
 import CIB
 import CIBReading
@@ -124,7 +125,8 @@ struct NodeTasks: Sendable {
         switch running.removeValue(forKey: run) {
         case nil: return []
         case .client(let origin, let number, let kind):
-            let text = isSuccess ? outcome.output : Self.reason(for: outcome)
+            let output = [.log, .lastLines].contains(kind) ? cluster.secrets.masking(outcome.output) : outcome.output
+            let text = isSuccess ? output : Self.reason(for: outcome)
             let answer = ManagerMessage.taskFinished(origin: origin, number: number, isSuccess: isSuccess, text: text)
             // A member that is too old for the answer may have joined meanwhile.
             return (kind == .readiness ? readinessFindings() : [])

@@ -1,3 +1,4 @@
+internal import AccessControl
 import Agents
 import Executor
 
@@ -9,11 +10,12 @@ struct AgentOutput {
     private static let lengthLimit = 500
 
     let result: OperationResult
+    let secrets: SecretValues
 
     /// The log lines, each labeled with the resource and the operation.
     var lines: [String] {
         var words = Self.lines(result.errorOutput)
-        if result.judgement.isUnexpected { words = Self.lines(result.output) + words }
+        if result.judgement.isUnexpected { words = Self.lines(secrets.masking(result.output)) + words }
         let rest = words.count - Self.lineLimit
         let texts = words.prefix(Self.lineLimit).map { line in
             PrintedLine(operation: "\(result.request.key)", text: String(line.prefix(Self.lengthLimit))).description

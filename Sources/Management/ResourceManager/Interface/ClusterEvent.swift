@@ -1,3 +1,4 @@
+internal import AccessControl
 package import ClusterTypes
 package import Fencing
 package import Incidents
@@ -62,6 +63,30 @@ extension ClusterEvent.Kind {
         case .configurationChanged, .configurationAdopted: true
         default: false
         }
+    }
+}
+
+extension ClusterEvent {
+    /// The event for a client that has been answered with `ClientResponse.eventsWithoutOutput`.
+    package var withoutOutput: ClusterEvent {
+        // An exit reason follows a result in parentheses (see `ActionReport.outcome`).
+        func cut(_ text: String) -> String { String(text.split(separator: " (", maxSplits: 1).first ?? "") }
+        let visible: Kind =
+            switch kind {
+            case .actionFinished(let operation, let resource, let node, let code, let outcome):
+                .actionFinished(
+                    operation: operation, resource: resource, node: node, resultCode: code, outcome: cut(outcome))
+            case .transitionAborted(let id, let reason): .transitionAborted(id: id, reason: cut(reason))
+            case .schedulingFailed: .schedulingFailed(reason: "see the log")
+            case .fencingFailed(let target, let action, let result):
+                .fencingFailed(target: target, action: action, result: result.withoutOutput)
+            case .daemonStarted, .nodeJoined, .nodeLost, .nodeLeft, .membershipChanged, .ringFormed, .quorumChanged,
+                .controllerChanged, .configurationChanged, .configurationAdopted, .transitionComputed,
+                .transitionFinished, .actionStarted, .resourceFailed, .fencingRequested, .fencingStarted,
+                .fencingSucceeded, .shutdownRequested, .outage:
+                kind
+            }
+        return ClusterEvent(time: time, kind: visible)
     }
 }
 

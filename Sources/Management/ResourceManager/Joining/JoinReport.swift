@@ -10,9 +10,6 @@ import XMLTree
 /// The operation history comes from the executor's inventory alone. Of the transient attributes, it restores those that
 /// the other side has not changed in the meantime.
 struct JoinReport {
-    /// The prefix of an attribute that notes the deletion of another while its node was lost. The CIB does not have a
-    /// lost node's attributes, so their absence cannot show that.
-    static let deletionPrefix = "#deleted-"
 
     private struct Name: Hashable {
         var text: String
@@ -85,14 +82,14 @@ struct JoinReport {
             }
             // The DC erases the attributes of a lost member.
             guard theirs[name] == nil, !isRemote else { return theirs[name]?.value == base[name]?.value }
-            return theirs[Name(text: Self.deletionPrefix + name.text)] == nil
+            return theirs[Name(text: ProvidedAttributes.deletionPrefix + name.text)] == nil
         }
         // A node that is shutting down sets `shutdown` again.
         let restored = Set(mine.keys).union(own == nil ? [] : Array(base.keys)).filter { name in
             mine[name]?.value != theirs[name]?.value && isUntouched(name)
-                && (isRemote || name.text != "shutdown") && !name.text.hasPrefix(Self.deletionPrefix)
+                && (isRemote || name.text != "shutdown") && !name.text.hasPrefix(ProvidedAttributes.deletionPrefix)
         }
-        let notes = theirs.keys.filter { $0.text.hasPrefix(Self.deletionPrefix) }
+        let notes = theirs.keys.filter { $0.text.hasPrefix(ProvidedAttributes.deletionPrefix) }
         return restored.sorted { $0.text + "\($0.isUtilization)" < $1.text + "\($1.isUtilization)" }.flatMap { name in
             edits.transient(
                 name.text, mine[name]?.value, of: node, inSet: mine[name]?.set, isUtilization: name.isUtilization)

@@ -99,7 +99,7 @@ struct OperationRunner: Sendable {
         case .log(let text): return [.log(.info, text)]
         case .began(let result): return record(result, at: place, in: cluster)
         case .finished(let result) where result.request.isServiceReload:
-            return AgentOutput(result: result).lines.map { .log(.info, $0) } + [
+            return AgentOutput(result: result, secrets: cluster.secrets).lines.map { .log(.info, $0) } + [
                 ServiceReload.answer(ActionReport(result, at: place))
             ]
         case .abandoned(let request) where request.isServiceReload:
@@ -133,7 +133,9 @@ struct OperationRunner: Sendable {
 
     private func send(_ report: ActionReport, of result: OperationResult, in cluster: ClusterView) -> [ComponentEffect]
     {
-        var effects: [ComponentEffect] = AgentOutput(result: result).lines.map { .log(.info, $0) }
+        var effects: [ComponentEffect] = AgentOutput(result: result, secrets: cluster.secrets).lines.map {
+            .log(.info, $0)
+        }
         effects.append(.send(.reported(report)))
         // A probe that finds the expected state causes no alert.
         if !report.judgement.isProbe || report.code != report.expectedCode {

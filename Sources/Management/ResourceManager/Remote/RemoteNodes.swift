@@ -1,5 +1,7 @@
+internal import AccessControl
 import Agents
 import CIB
+internal import CIBReading
 import ClusterTypes
 import Executor
 import RemoteExecution
@@ -71,6 +73,29 @@ struct RemoteNodes: Sendable {
             + abandoned.map { .send(.reported(ActionReport(abandoned: $0.request, at: $0.place))) }
     }
 
+    /// Returns an operation with the values of its secrets, which a remote node does not store.
+    ///
+    /// A node from which the resource is banned gets asterisks for its probes. With the placeholder, a probe would report
+    /// that the resource is misconfigured, which stops it on all nodes.
+    func adding(
+        _ secrets: KnownSecrets, to request: OperationRequest, for name: String, in cluster: ClusterView
+    ) -> OperationRequest {
+        guard request.parameters.contains(where: { $0.value == Secret.placeholder }) else { return request }
+        let reader = cluster.reader
+        let isNeeded =
+            !request.isProbe || inventory(of: name).resourcesThatMayRun.contains(request.resource)
+            || !reader.primitives { $0.id == baseName(request.resource) }.contains {
+                reader.bannedNodes(of: $0, among: [name]) == [name]
+            }
+        var request = request
+        for (index, parameter) in request.attributes.enumerated() where parameter.value == Secret.placeholder {
+            // The node may have a secret that the members lack, from Pacemaker's cibsecret.
+            guard let value = secrets.value(of: parameter.name, ofResource: request.resource) else { continue }
+            request.attributes[index].value = isNeeded ? value : SecretValues.mask
+        }
+        return request
+    }
+
     // MARK: - Connections
 
     mutating func tellExecutor(
@@ -116,7 +141,8 @@ struct RemoteNodes: Sendable {
         case .arm(let timer, let delay): return [.emit(.arm(.remote(name, timer), after: delay))]
         case .cancel(let timer): return [.emit(.cancel(.remote(name, timer)))]
         case .operated(let run, let outcome): return [.executor(.delegatedOperationFinished(run, outcome))]
-        case .executed(let run, let outcome):
+        case .executed(let run, var outcome):
+            outcome.exitReason = cluster.secrets.masking(outcome.exitReason)
             return [.executor(.delegatedOperationFinished(run, outcome), remote: name)]
         case .joined(let arrival): return joined(name, arrival, in: cluster)
         case .left(let departure):

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import AccessControl
 internal import AddressOwnership
 internal import AgentRunner
 internal import Agents
@@ -153,8 +154,10 @@ final class AgentDriver {
     private func finish(_ run: AgentRun, _ outcome: AgentOutcome) {
         var outcome = outcome
         if let values = revealed.removeValue(forKey: run) {
-            let isDevice = if case .fencer = run { true } else { false }
-            outcome.conceal(values.all.withLock { $0 }, keepsOutput: isDevice && outcome.ending == .exited(0))
+            // The resource manager does not know a secret whose file Pacemaker's cibsecret has written.
+            let secrets = SecretValues(values.all.withLock { $0 })
+            outcome = secrets.masking(outcome)
+            if case .executor = run { outcome.output = secrets.masking(outcome.output) }
         }
         guard let operation = addressOperations.removeValue(forKey: run) else {
             return callbacks.finished(run, outcome)

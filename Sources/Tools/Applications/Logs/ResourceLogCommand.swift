@@ -1,7 +1,8 @@
 internal import APIMessages
 package import ClusterSession
-internal import CommandLineSupport
+package import CommandLineSupport
 internal import ConfigurationLanguage
+internal import Glibc
 internal import Scheduler
 internal import ToolReports
 internal import XMLTree
@@ -25,8 +26,8 @@ package let resourceLogCommand = Command(
     for node in nodes {
         var text = ""
         do throws(CommandFailure) { text = try session.connection().ask(node, task) } catch {
-            // During an upgrade, only the local log can be read.
-            if error.code == .unavailable, node == activity?.node ?? node {
+            // During an upgrade, only the local log can be read. It is not masked, so the web server must not.
+            if error.code == .unavailable, geteuid() == 0, node == activity?.node ?? node {
                 text = try perform(task, session)
             } else {
                 failures.append((node, error))
@@ -41,7 +42,7 @@ package let resourceLogCommand = Command(
 }
 
 /// Returns the IDs of the primitives that a resource consists of. A user restricted by ACLs may see only part of the CIB.
-func primitives(in id: String, _ session: Session) throws(CommandFailure) -> [String] {
+package func primitives(in id: String, _ session: Session) throws(CommandFailure) -> [String] {
     let visible = try session.connection().root().child("configuration")?.child("resources")?.firstDescendant(id: id)
     let resource =
         if let visible, isResource(visible) { visible } else { try session.currentDraft().requireResource(id) }

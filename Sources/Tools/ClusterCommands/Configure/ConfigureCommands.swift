@@ -210,7 +210,11 @@ private let objectCommands: [Command] = [
             Roles take effect only if the cluster option enable-acl is true.
             """, [.anything, .choice(["read", "write", "deny"])]),
     objectCommand(
-        "acl_target", "Assign ACL roles to a user", "USER ROLE …", details: "  configure acl_target alice operator",
+        "acl_target", "Assign ACL roles to a user", "USER ROLE …",
+        details: """
+              configure acl_target alice operator
+            To show or delete a user that has the name of a resource, such as a remote node, call it acl_target:USER.
+            """,
         [.anything, .object]),
     objectCommand("acl_group", "Assign ACL roles to a user group", "GROUP ROLE …", [.anything, .object]),
     objectCommand(

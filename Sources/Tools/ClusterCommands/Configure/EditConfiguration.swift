@@ -106,12 +106,12 @@ private struct ObjectText {
             // Loading merges options into their sets, so clear the sets first to remove deleted options.
             for object in objects where isSetOfOptions(object) { draft.clear(object) }
             let kept = try draft.load(edited, from: source, session)
-            for object in objects where !kept.contains(object.id) {
+            for object in objects where !kept.contains(object.name) {
                 // Nodes reflect cluster membership, so omitting one does not delete it.
-                guard object.section != "nodes", draft.object(object.id) != nil else { continue }
+                guard object.section != "nodes", draft.object(object.name) != nil else { continue }
                 // An option set without an ID refers to the default set.
                 if isSetOfOptions(object), kept.contains(object.element.name) { continue }
-                _ = try draft.delete(object.id)
+                _ = try draft.delete(object.name)
             }
         }
     }

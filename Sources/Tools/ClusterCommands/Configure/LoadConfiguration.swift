@@ -30,9 +30,9 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
         }
         if words[0] == "replace" { draft.restoreOrder() }
         for object in present
-        where words[0] == "push" && !named.contains(object.id) && !named.contains(object.element.name) {
+        where words[0] == "push" && !named.contains(object.name) && !named.contains(object.element.name) {
             // The object may already have been deleted as a dependent of another one.
-            if draft.object(object.id) != nil { _ = try draft.delete(object.id) }
+            if draft.object(object.name) != nil { _ = try draft.delete(object.name) }
         }
         if let owned {
             let skipped = owned.preserve(in: &draft, keepsName: words[0] != "update")
@@ -119,7 +119,7 @@ extension ConfigurationDraft {
         for loaded in LoadedStatement.inOrder(statements) {
             try naming(loaded.line) { () throws(CommandFailure) in try add(loaded.statement, .replace) }
         }
-        return Set(statements.map { $0.statement.element.id ?? $0.statement.element.name })
+        return Set(statements.map { $0.statement.element.objectName ?? $0.statement.element.name })
     }
 
     private mutating func loadXML(_ bytes: [UInt8], from source: String) throws(CommandFailure) -> Set<String> {
@@ -148,7 +148,7 @@ extension ConfigurationDraft {
             mergeSection(section, into: &configuration)
         }
         var ids: Set<String> = []
-        given.forEachDescendant { ids.formUnion([$0.id ?? $0.name]) }
+        given.forEachDescendant { ids.formUnion([$0.objectName ?? $0.name]) }
         return ids
     }
 }

@@ -87,7 +87,7 @@ private func isSelected(_ object: ConfigurationObject, by word: String, _ draft:
         return !orderedObjects(of: draft.base.configuration).contains(object)
     }
     // An object without an ID is matched by its keyword.
-    let names = [object.id, object.element["uname"] ?? object.element.id ?? object.keyword]
+    let names = [object.id, object.name, object.element["uname"] ?? object.element.id ?? object.keyword]
     return names.contains { fnmatch(word, $0, 0) == 0 }
 }
 

@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import CIB
 internal import ClusterConfiguration
 internal import ClusterSession
@@ -18,7 +19,7 @@ final class ReportCollection {
     private let destination: String
     private let directory: NodeDirectory
     private let logPattern: PatternExpression?
-    private let redaction: Redaction
+    private var redaction: Redaction
     private var missing: [String] = []
 
     init(_ session: Session, _ order: ReportRequest, destination: String) {
@@ -26,9 +27,10 @@ final class ReportCollection {
         self.order = order
         self.destination = destination
         directory = NodeDirectory(root: session.root)
-        redaction = Redaction(
-            extraNames: order.hidden,
-            secrets: SecretDirectory(path: directory.secrets).all())
+        let extraNames = order.hidden.flatMap { PatternExpression($0) }
+        redaction = Redaction(secrets: SecretDirectory(path: directory.secrets).all()) {
+            extraNames?.captures(in: $0) != nil
+        }
         if let text = order.logPattern { logPattern = PatternExpression(text) } else { logPattern = nil }
     }
 
@@ -139,7 +141,7 @@ final class ReportCollection {
     private func takeCrashReports() -> String {
         [directory.daemonCrashReport, directory.schedulerCrashReport].compactMap { path in
             guard let text = try? File.readText(path), let name = path.split(separator: "/").last else { return nil }
-            write(String(name), text)
+            write(String(name), redaction.conceal(text))
             return "\(text.prefix { $0 != "\n" }); see \(name)\n"
         }.joined()
     }

@@ -82,6 +82,13 @@ private struct SecretParameter {
                 advice: "Convert it to a secret before setting a new value. Run: \(program) \(words) \(name)")
         }
         guard !value.isEmpty else { throw .usage("a secret cannot be empty") }
+        if usesCIB, try session.connection().activity()?.hasOlderMember == true,
+            !remoteNodeNames(in: [try session.connection().root()]).isEmpty
+        {
+            throw CommandFailure(
+                .unavailable, "a member runs Lockstep 1.0.0, which does not pass secrets on to remote nodes",
+                advice: "To upgrade all nodes, run: \(session.programName) cluster upgrade")
+        }
         try session.connection().perform(.setSecret(resource: resource, parameter: name, value: value))
         try configure(Secret.placeholder)
     }

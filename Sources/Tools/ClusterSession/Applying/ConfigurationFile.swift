@@ -142,7 +142,7 @@ package struct ConfigurationFile {
         case .options, .operation: return true
         case .object, .fencingTopology: break
         }
-        let name = element.name == "node" ? "node \(element.nodeName)" : element.id ?? "fencing_topology"
+        let name = element.name == "node" ? "node \(element.nodeName)" : element.objectName ?? "fencing_topology"
         if let first = lines[name] {
             problems.append(.error("\(name) is already defined on line \(first)", line: loaded.line))
             return false

@@ -11,12 +11,12 @@ extension ConfigurationDraft {
         func text(_ element: XMLElement, in section: String) -> String {
             renderer.render(ConfigurationObject(section: section, element: element.normalized))
         }
-        let originals = Dictionary(orderedObjects(of: base.configuration).map { ([$0.section, $0.id], $0.element) }) {
+        let originals = Dictionary(orderedObjects(of: base.configuration).map { ([$0.section, $0.name], $0.element) }) {
             first, _ in first
         }
         func restored(_ new: XMLElement, in section: String) -> XMLElement {
             var (result, members) = (new, new.children.filter(isResource)[...])
-            if let old = originals[[section, new.id ?? section]] {
+            if let old = originals[[section, new.objectName ?? section]] {
                 if old.name == new.name, text(old, in: section) == text(new, in: section) {
                     result = old
                 } else if old.hasComments {

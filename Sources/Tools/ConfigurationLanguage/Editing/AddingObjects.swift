@@ -43,7 +43,8 @@ extension ConfigurationDraft {
         let old = existing(id, like: element)
         if old == nil || collision == .refuse {
             // The cluster creates node entries itself, so a node statement always edits the existing entry.
-            guard element.name == "node" || !IDGenerator(configuration).isUsed(id) else {
+            let isTaken = element.name == "acl_target" ? old != nil : IDGenerator(configuration).isUsed(id)
+            guard element.name == "node" || !isTaken else {
                 throw CommandFailure(
                     .exists, "an object with the ID \"\(id)\" already exists",
                     advice: "Choose another ID, or change the object with: configure edit \(id)"
@@ -139,7 +140,8 @@ extension ConfigurationDraft {
 
     private func existing(_ id: String, like element: XMLElement) -> XMLElement? {
         if isResource(element) || element.name == "template" { return resource(id) }
-        return orderedObjects(of: configuration).first { $0.id == id && !isResource($0.element) }?.element
+        return orderedObjects(of: configuration).first { $0.name == element.objectName && !isResource($0.element) }?
+            .element
     }
 
     /// Moves the resources named in `members` into `element`, which is a new group, clone or bundle.

@@ -43,7 +43,7 @@ extension ConfigurationDraft {
         // crmsh writes this name with an underscore, and the CIB with a hyphen.
         let id = id == "fencing_topology" ? "fencing-topology" : id
         let objects = orderedObjects(of: configuration)
-        return objects.first { $0.id == id || $0.element["uname"] == id }
+        return objects.first { $0.id == id || $0.name == id || $0.element["uname"] == id }
             ?? objects.first { NodeName(id).matches($0.element["uname"]) }
     }
 

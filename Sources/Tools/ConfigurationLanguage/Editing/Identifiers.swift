@@ -9,7 +9,7 @@ package struct IDGenerator {
     /// Creates a generator that avoids the IDs already used in `configuration`.
     package init(_ configuration: XMLElement) {
         configuration.forEachDescendant { element in
-            if let id = element.id, !isReference(element) { used.insert(id) }
+            if let id = element.objectName, !isReference(element) { used.insert(id) }
         }
     }
 

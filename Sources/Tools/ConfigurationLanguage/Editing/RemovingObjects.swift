@@ -66,7 +66,7 @@ extension ConfigurationDraft {
     ///
     /// - Throws: `.noSuchObject`, or `.exists` if the new ID is in use.
     package mutating func rename(_ old: String, to new: String) throws(CommandFailure) {
-        guard object(old) != nil else {
+        guard let renamed = object(old) else {
             throw .noSuchObject(
                 "object \"\(old)\" does not exist",
                 advice: suggestion(for: old, among: orderedObjects(of: configuration).map(\.id)))
@@ -77,7 +77,8 @@ extension ConfigurationDraft {
         guard !IDGenerator(configuration).isUsed(new) else {
             throw CommandFailure(.exists, "an object with the ID \"\(new)\" already exists")
         }
-        configuration.rename(old, to: new)
+        guard renamed.element.name == "acl_target" else { return configuration.rename(old, to: new) }
+        configuration.editDescendant("acl_target", id: renamed.id) { $0["id"] = new }
     }
 }
 
@@ -88,7 +89,7 @@ extension XMLElement {
     /// Replaces the ID throughout the subtree. As in crmsh, child elements keep their IDs, because they may be
     /// referenced elsewhere.
     fileprivate mutating func rename(_ old: String, to new: String) {
-        for index in attributes.indices {
+        for index in attributes.indices where name != "acl_target" {
             let value = attributes[index].value
             if attributes[index].name == "id" || referringAttributes.contains(attributes[index].name), value == old {
                 attributes[index].value = new

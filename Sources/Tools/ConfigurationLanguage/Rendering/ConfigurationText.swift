@@ -147,6 +147,9 @@ package struct ConfigurationObject: Sendable, Equatable {
     /// The object's ID, or its section name if it has no ID.
     package var id: String { element.id ?? section }
 
+    /// Like `id`, but different for a user and a resource of the same name.
+    package var name: String { element.objectName ?? section }
+
     /// The crmsh keyword for the object.
     package var keyword: String {
         switch element.name {
@@ -176,6 +179,9 @@ extension ConfigurationText {
 }
 
 extension XMLElement {
+    /// The ID, or `acl_target:ID` for an ACL user. A user may be named like a resource, and that of a remote node is.
+    package var objectName: String? { name == "acl_target" ? id.map { "acl_target:" + $0 } : id }
+
     /// The element's XML comments as crmsh comment lines, which precede the statement and begin with `#`.
     var commentLines: [String] {
         comments.flatMap { $0.split(separator: "\n") }.map { line in

@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import Agents
 internal import CIB
 internal import ClusterCommands
@@ -24,7 +25,7 @@ struct SecretMask {
     }
 
     func hides(_ name: String, _ value: String) -> Bool {
-        names.contains(name) || Redaction.isSensitive(name) || redaction.text(value) != value
+        names.contains(name) || SecretValues.isSensitive(name) || redaction.text(value) != value
     }
 
     /// Returns an object in crm shell syntax.

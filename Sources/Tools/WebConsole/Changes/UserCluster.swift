@@ -1,4 +1,5 @@
-internal import Agents
+internal import APIMessages
+internal import AccessControl
 internal import CIB
 internal import ClusterCommands
 internal import ClusterSession
@@ -15,8 +16,8 @@ struct UserCluster {
     private let whole: CIBDocument
     private let live: any ClusterConnection
     private let subject: ACLSubject?
-    /// The user's permissions, or `nil` if the user is not restricted.
-    private let permissions: ACLPermissions?
+    let policy: AccessPolicy
+    private var permissions: ACLPermissions? { policy.rules }
     private let makeSession: (any ClusterConnection, Output) -> Session
     /// Reads `count` past changes, beginning with the number `newest`.
     let history: (_ newest: Int, _ count: Int) throws -> HistoryPage
@@ -31,8 +32,8 @@ struct UserCluster {
     ) throws(CommandFailure) {
         (self.whole, self.live, self.subject) = (whole, live, subject)
         (self.makeSession, self.history) = (makeSession, history)
-        permissions = subject.flatMap { ACLPermissions(in: whole, for: $0) }
-        try require(.read)
+        policy = AccessPolicy(for: subject, in: whole)
+        try require(.cib(.read))
     }
 
     var version: CIBVersion { whole.version }
@@ -41,25 +42,9 @@ struct UserCluster {
 
     var isRestricted: Bool { permissions != nil }
 
-    /// Throws `.insufficientPrivileges` unless the user has this access to at least part of the CIB.
-    func require(_ level: AccessLevel) throws(CommandFailure) {
-        do { try permissions?.require(level) } catch { throw CommandFailure(error) }
-    }
-
-    /// Whether the user may read events, which can mention any node and resource.
-    var mayReadEvents: Bool {
-        guard let permissions else { return true }
-        return (try? permissions.accessToStates(in: whole))?.hidesNothing == true
-    }
-
-    /// Returns whether no part of a resource's definition or history is hidden from the user.
-    func mayReadAll(ofResource id: String) throws(CommandFailure) -> Bool {
-        guard let permissions else { return true }
-        guard let resource = try dryRun().session.currentDraft().resource(id),
-            resource == ConfigurationDraft(whole).resource(id),
-            let states = try? permissions.accessToStates(in: whole), states.section > .none
-        else { return false }
-        return !states.hiddenResources.map(baseName).contains { $0 == id || resource.firstDescendant(id: $0) != nil }
+    /// Throws `.insufficientPrivileges` unless the user has the permission.
+    func require(_ permission: Permission) throws(CommandFailure) {
+        do { try policy.require(permission) } catch { throw CommandFailure(.insufficientPrivileges, error.message) }
     }
 
     /// Returns the objects (by ID) and sections (as `/resources`) that the user may write, and those that the user may

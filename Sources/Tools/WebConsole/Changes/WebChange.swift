@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import CIB
 internal import ClusterSession
 internal import CommandLineSupport
@@ -14,7 +15,7 @@ struct WebChange {
 
     /// Throws `.insufficientPrivileges`, without looking at the request, if the user may not change anything.
     init(_ request: JSON, _ cluster: UserCluster) throws(CommandFailure) {
-        try cluster.require(.write)
+        try cluster.require(.cib(.write))
         (self.request, self.cluster) = (request, cluster)
     }
 

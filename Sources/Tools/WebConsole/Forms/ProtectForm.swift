@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import Agents
 internal import Applications
 internal import CIB
@@ -29,10 +30,7 @@ struct ProtectForm {
 
     /// Selects the form for the request's `application`, which is a kind such as `unit`.
     init(_ request: JSON, _ cluster: UserCluster) throws(CommandFailure) {
-        guard !cluster.isRestricted else {
-            throw CommandFailure(
-                .insufficientPrivileges, "a user who is restricted by ACLs may not examine and prepare the nodes")
-        }
+        try cluster.require(.preparingNodes)
         guard let kind = request["application"]?.string, Self.titles[kind] != nil else {
             throw .usage("the request does not name a kind of application")
         }

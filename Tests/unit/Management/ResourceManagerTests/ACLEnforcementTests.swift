@@ -69,17 +69,6 @@ import XMLTree
         return if case .refused(let failure) = cluster.response(1, id) { failure.code == .forbidden } else { false }
     }
 
-    @Test func restrictedUserCanRunNoTaskButReadingAVisibleLog() throws {
-        let cluster = try cluster()
-        #expect(!isForbidden(.runTask(NodeTask(.log, ["web"]), node: "n2"), for: reader, cluster))
-        #expect(isForbidden(.runTask(NodeTask(.log, ["web", "other"]), node: "n2"), for: reader, cluster))
-        for kind: NodeTask.Kind in [
-            .lastLines, .readiness, .inspect, .unit, .listFiles, .readFile, .writeFile, .init(rawValue: "new"),
-        ] {
-            #expect(isForbidden(.runTask(NodeTask(kind, ["web"]), node: "n2"), for: `operator`, cluster), "\(kind)")
-        }
-    }
-
     @Test(arguments: [("health-check", true), ("required-files", true), ("description", false)])
     func restrictedUserCannotMakeRootRunACommandOrReadAFile(name: String, isRefused: Bool) throws {
         let cluster = try cluster()

@@ -219,7 +219,7 @@ import XMLTree
             cluster[2].document.transientAttribute($0, of: NodeID(1))
         }
         #expect(values == ["old", "new", nil, "new", "new"])
-        #expect(!cluster[2].document.status.formatted().contains(JoinReport.deletionPrefix))
+        #expect(!cluster[2].document.status.formatted().contains(ProvidedAttributes.deletionPrefix))
     }
 
     @Test(arguments: [Absence.pause, .partition], [false, true])

@@ -1,53 +1,39 @@
 package import Agents
-internal import ClusterTypes
-internal import Glibc
-internal import RegularExpressions
-internal import XMLTree
+package import XMLTree
 
-/// Removes passwords and keys from a report, both by parameter name and wherever their values appear.
-package final class Redaction {
-    private static let mask = "******"
-    private static let sensitiveWords = ["pass", "pwd", "secret", "key", "token", "community", "credential", "psk"]
+/// Removes passwords and keys from what leaves the cluster in a report or a web page. Beyond the `SecretValues`, it hides
+/// whatever follows a sensitive name.
+package struct Redaction {
+    private static let mask = SecretValues.mask
 
-    private let extraNames: PatternExpression?
+    private let isExtraName: (String) -> Bool
     private let secretNames: Set<String>
-    private var values: Set<String>
+    private var values: SecretValues
 
     /// Creates a redactor for one report.
     ///
     /// - Parameters:
-    ///   - extraNames: A regular expression for additional parameter names whose values must be redacted.
     ///   - secrets: The secret resource parameters stored on this node. Older CIBs may contain them in plain text, and
     ///     agents may have logged them.
-    package init(extraNames: String? = nil, secrets: [Secret] = []) {
-        if let extraNames { self.extraNames = PatternExpression(extraNames) } else { self.extraNames = nil }
+    ///   - isExtraName: Selects additional parameters whose values must be redacted.
+    package init(secrets: [Secret] = [], isExtraName: @escaping (String) -> Bool = { _ in false }) {
+        self.isExtraName = isExtraName
         secretNames = Set(secrets.map(\.parameter))
-        values = Set(secrets.compactMap(\.value))
-    }
-
-    /// Returns whether a parameter name suggests a secret, because it contains a word such as "pass" or "key" in any
-    /// letter case.
-    package static func isSensitive(_ name: some StringProtocol) -> Bool {
-        name.lowercased().withCString { name in sensitiveWords.contains { strstr(name, $0) != nil } }
+        values = SecretValues(secrets.compactMap(\.value))
     }
 
     private func isHidden(_ name: String) -> Bool {
-        Self.isSensitive(name) || secretNames.contains(name) || extraNames?.captures(in: name) != nil
+        SecretValues.isSensitive(name) || secretNames.contains(name) || isExtraName(name)
     }
 
     // MARK: Values to look for
 
-    /// Remembers a sensitive value, so that it is also redacted where it appears without its name. Flags and short
-    /// numbers are skipped, because they would match all over a log.
-    func learn(value: String) {
-        guard value.count > 3, value != Secret.placeholder, Bool(flagText: value) == nil,
-            value.count > 5 || Int(value) == nil
-        else { return }
-        values.insert(value)
-    }
+    /// Remembers a sensitive value, so that it is also redacted where it appears without its name.
+    package mutating func learn(value: String) { if SecretValues.isDistinctive(value) { values.insert(value) } }
 
     /// Remembers the sensitive values in a CIB.
-    func learn(from element: XMLElement) {
+    package mutating func learn(from element: XMLElement) {
+        if element.name == "configuration" { for value in SecretValues.passwords(in: element) { learn(value: value) } }
         if element.name == "nvpair", let name = element["name"], let value = element["value"], isHidden(name) {
             learn(value: value)
         }
@@ -57,7 +43,7 @@ package final class Redaction {
     // MARK: Hiding
 
     /// Redacts the sensitive values in a CIB, even where they are part of another value or of an agent's message.
-    func hide(in element: inout XMLElement) {
+    package func hide(in element: inout XMLElement) {
         for attribute in ["value", "exit-reason", "description"] {
             guard let value = element[attribute] else { continue }
             let isWhole = attribute == "value" && element["name"].map(isHidden) == true
@@ -89,10 +75,7 @@ package final class Redaction {
     }
 
     /// Hides the known sensitive values in `text` and leaves the rest of each line intact, so that JSON remains valid.
-    func conceal(_ text: String) -> String {
-        let present = text.withCString { text in values.filter { strstr(text, $0) != nil } }
-        return Secret.conceal(Array(present), in: text)
-    }
+    package func conceal(_ text: String) -> String { values.masking(text) }
 
     /// Returns whether a sensitive value starts right after the byte at `index`.
     ///

@@ -1,22 +1,21 @@
+internal import Agents
 internal import XMLTree
 
 /// A user's access to each node's status. Access to a `node_state` also governs information about that node that is not
 /// stored in the CIB.
-package struct NodeStateAccess: Sendable {
+package struct StatusAccess: Sendable {
     /// The access to the `status` section itself.
     package let section: AccessLevel
     /// The IDs of the resources for which ACLs hide some or all of the operation history from the user, on any node.
-    package let hiddenResources: Set<String>
-    private let levels: [String: AccessLevel]
-
-    fileprivate init(section: AccessLevel, levels: [String: AccessLevel], hiddenResources: Set<String> = []) {
-        self.hiddenResources = hiddenResources
-        self.section = section
-        self.levels = levels
-    }
+    fileprivate let hiddenResources: Set<String>
+    package let output: OutputAccess
+    fileprivate let levels: [String: AccessLevel]
 
     /// The access to a node's state, by node name. A node without a `node_state` inherits the section's access.
     package subscript(node: String) -> AccessLevel { levels[node] ?? section }
+
+    /// Returns whether the user may read the history of a primitive or clone instance.
+    package func showsHistory(of resource: String) -> Bool { !hiddenResources.contains(baseName(resource)) }
 
     /// Whether the user may read the status of every node and resource.
     package var hidesNothing: Bool { section > .none && !levels.values.contains(.none) && hiddenResources.isEmpty }
@@ -26,10 +25,11 @@ extension ACLPermissions {
     /// Computes the user's access to the status of each node.
     ///
     /// - Throws: `.forbidden` if the user may not read any part of the CIB.
-    package func accessToStates(in document: CIBDocument) throws(CIBFailure) -> NodeStateAccess {
+    package func accessToStates(in document: CIBDocument) throws(CIBFailure) -> StatusAccess {
         let access = try visibleAccess(to: document.root)
+        let output = OutputAccess(document.root, access)
         guard let index = document.root.childIndex("status") else {
-            return NodeStateAccess(section: .none, levels: [:])
+            return StatusAccess(section: .none, hiddenResources: [], output: output, levels: [:])
         }
         let (status, states) = (access.children[index], document.root.children[index].children)
         let levels = zip(states, status.children).compactMap { state, access in
@@ -42,9 +42,11 @@ extension ACLPermissions {
                 unseen += zip(element.children, access.children)
                 continue
             }
-            if access.level == .none || access.children.contains(where: { $0.level == .none }) { hidden.insert(id) }
+            if access.level == .none || access.children.contains(where: { $0.level == .none }) {
+                hidden.insert(baseName(id))
+            }
         }
-        return NodeStateAccess(
-            section: status.level, levels: Dictionary(levels) { min($0, $1) }, hiddenResources: hidden)
+        return StatusAccess(
+            section: status.level, hiddenResources: hidden, output: output, levels: Dictionary(levels) { min($0, $1) })
     }
 }

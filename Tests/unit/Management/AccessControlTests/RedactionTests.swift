@@ -1,7 +1,6 @@
+import AccessControl
 import Testing
 import XMLTree
-
-@testable import ClusterCommands
 
 @Suite struct RedactionTests {
     @Test(arguments: ["ipmi_password", "snmp_priv_passwd", "PASSWORD", "secret_key", "api_key", "Token", "community"])
@@ -11,7 +10,7 @@ import XMLTree
                 <cib><nvpair name="\(name)" value="sword fish"/><nvpair name="port" value="623"/>
                 <nvpair name="options" value="user=me,\(name)=other"/><lrm_rsc_op exit-reason="sword fish is wrong"/></cib>
                 """)
-        let redaction = Redaction()
+        var redaction = Redaction()
         redaction.learn(from: root)
         redaction.hide(in: &root)
         #expect(root.children.compactMap { $0["value"] } == ["******", "623", "user=me,\(name)=******"])
@@ -29,7 +28,7 @@ import XMLTree
     }
 
     @Test func textWithoutSecretsIsUnchanged() throws {
-        let redaction = Redaction()
+        var redaction = Redaction()
         redaction.learn(from: try XMLElement(parsing: #"<nvpair name="passive" value="true"/>"#))
         let line = "the token was lost: quorate=true, see https://host:7630/ or mail me@host"
         #expect(redaction.text(line) == line)
@@ -39,5 +38,27 @@ import XMLTree
         let text = "totem {\n  token: 3000\n  key: herring\n  # key: mackerel\n  keyfile: /k\n}\n"
         let expected = "totem {\n  token: 3000\n  key: ******\n  # key: ******\n  keyfile: /k\n}\n"
         #expect(Redaction().configuration(text) == expected)
+    }
+}
+
+@Suite struct SecretValuesTests {
+    @Test(arguments: [
+        ("a swordfish b", "a ****** b"), ("swordfishing rod", "******"), ("x: second line", "x: ******"),
+        ("cut: swordfis\nsword", "cut: ******\nsword"), ("swordfish\u{301}", "******\u{301}"), ("ab", "ab"),
+    ])
+    func valuesAreMaskedEvenIfOverlappingSplitOrCut(text: String, masked: String) {
+        #expect(SecretValues(["swordfish", "fishing rod", "first line\nsecond line", "ab"]).masking(text) == masked)
+    }
+
+    @Test func passwordsAreRecognizedByNameAndInURLs() throws {
+        let configuration = try XMLElement(
+            parsing: """
+                <configuration><resources><primitive><instance_attributes>
+                <nvpair name="Passwd" value="herring"/><nvpair name="ssl_key" value="/etc/key"/><nvpair name="passive" value="true"/>
+                <nvpair name="command" value="run postgres://me:mackerel@db/x"/><nvpair name="token" value="lrm://"/>
+                </instance_attributes><meta_attributes><nvpair name="password" value="error"/></meta_attributes>
+                </primitive></resources></configuration>
+                """)
+        #expect(SecretValues.passwords(in: configuration) == ["herring", "mackerel"])
     }
 }

@@ -1,0 +1,112 @@
+package import Agents
+internal import ClusterTypes
+package import XMLTree
+
+/// Passwords and keys, and the masking of them in text.
+///
+/// The daemon applies this to the output of a program as soon as it arrives. The log, the CIB, the status, events,
+/// alerts and notifications are all made from the masked text.
+package struct SecretValues: Sendable {
+    /// What replaces a value.
+    package static let mask = "******"
+
+    private static let sensitiveWords = ["pass", "pwd", "secret", "key", "token", "community", "credential", "psk"]
+    /// How much of a value must remain at the end of a shortened line to be recognized, in bytes.
+    private static let shortestFragment = 8
+
+    /// By their first two bytes.
+    private var values: [UInt16: Set<[UInt8]>] = [:]
+
+    package init(_ values: some Sequence<String> = []) { for value in values { insert(value) } }
+
+    /// Adds a value. One of under three bytes is ignored: it also occurs in ordinary words, where the asterisks would
+    /// give it away.
+    package mutating func insert(_ value: String) {
+        // Logs are read and shown line by line.
+        for line in value.split(whereSeparator: \.isNewline).map({ Array($0.utf8) }) where line.count > 2 {
+            values[Self.key(line[...]), default: []].insert(line)
+        }
+    }
+
+    private static func key(_ bytes: ArraySlice<UInt8>) -> UInt16 {
+        UInt16(bytes[bytes.startIndex]) << 8 | UInt16(bytes[bytes.startIndex + 1])
+    }
+
+    /// Returns the text with asterisks in place of the values, even where they overlap.
+    package func masking(_ text: String) -> String {
+        guard !values.isEmpty, text.utf8.count > 2 else { return text }
+        let bytes = Array(text.utf8)
+        var (result, maskedUntil) = ([UInt8](), 0)
+        for index in bytes.indices {
+            let length = index + 2 < bytes.count ? length(ofValueAt: bytes[index...]) : 0
+            if index >= maskedUntil {
+                if length > 0 { result += Self.mask.utf8 } else { result.append(bytes[index]) }
+            }
+            maskedUntil = max(maskedUntil, index + length)
+        }
+        return String(decoding: result, as: UTF8.self)
+    }
+
+    private func length(ofValueAt text: ArraySlice<UInt8>) -> Int {
+        values[Self.key(text)]?.reduce(0) { longest, value in
+            let common = zip(text, value).lazy.prefix { $0 == $1 }.count { _ in true }
+            let isCut =
+                common >= Self.shortestFragment && [nil, UInt8(ascii: "\n")].contains(text.dropFirst(common).first)
+            return common == value.count || isCut ? max(longest, common) : longest
+        } ?? 0
+    }
+
+    /// Returns an outcome with its standard error masked. Standard output can be data, such as a fence device's list of
+    /// hosts, and is masked where it is shown.
+    package func masking(_ outcome: AgentOutcome) -> AgentOutcome {
+        var outcome = outcome
+        outcome.errorOutput = masking(outcome.errorOutput)
+        return outcome
+    }
+
+    // MARK: - Recognizing passwords
+
+    /// Returns whether a parameter name suggests a secret, because it contains a word such as "pass" or "key" in any
+    /// letter case.
+    package static func isSensitive(_ name: some StringProtocol) -> Bool {
+        let bytes = name.utf8.map { $0 | 0x20 }
+        return bytes.indices.contains { index in sensitiveWords.contains { bytes[index...].starts(with: $0.utf8) } }
+    }
+
+    /// Returns whether a value with a sensitive name is worth masking. Flags and short numbers would match all over a log.
+    static func isDistinctive(_ value: String) -> Bool {
+        value.count > 3 && value != Secret.placeholder && Bool(flagText: value) == nil
+            && (value.count > 5 || Int(value) == nil)
+    }
+
+    /// Returns the passwords that a `configuration` element has in plain text: the parameters of resources and alerts
+    /// that have sensitive names, and the passwords in URLs.
+    package static func passwords(in configuration: XMLElement) -> Set<String> {
+        var (found, verdicts) = (Set<String>(), [String: Bool]())
+        for section in configuration.children where ["resources", "alerts"].contains(section.name) {
+            section.forEachDescendant { parent in
+                for element in parent.children {
+                    guard let value = element["value"], case let name = element["name"] ?? "" else { continue }
+                    // Otherwise, an operator could have any word masked in the logs.
+                    guard ["instance_attributes", "alert"].contains(parent.name) || name == "health-check" else {
+                        continue
+                    }
+                    if value.utf8.contains(UInt8(ascii: "@")) { found.formUnion(passwords(inURLsOf: value)) }
+                    if verdicts[name] == nil { verdicts[name] = isSensitive(name) }
+                    // The path of a key file is no secret, and an error message is useless without it.
+                    let isPath =
+                        value.hasPrefix("/") && !["password", "passwd", "secret"].contains(where: name.hasSuffix)
+                    if verdicts[name] == true, !isPath { found.insert(value) }
+                }
+            }
+        }
+        return found.filter(isDistinctive)
+    }
+
+    private static func passwords(inURLsOf text: String) -> [String] {
+        text.split(separator: "://").dropFirst().compactMap { rest in
+            let authority = rest.prefix { $0 != "/" && !$0.isWhitespace }
+            return authority.lastIndex(of: "@").map { String(authority[..<$0].drop { $0 != ":" }.dropFirst()) }
+        }
+    }
+}
