@@ -124,7 +124,9 @@ untouched "the attempt to remove the package"
 
 inside systemctl disable --now lockstepd 2>/dev/null
 if service >/dev/null; then fail "a node that left still runs its service"; fi
+inside install -D /dev/null /var/lib/pacemaker/lrm/secrets/fence/password
 install purge lockstep lockstep-compat >"$scratch/purge.log" 2>&1 || fail "not purged: $(cat "$scratch/purge.log")"
+inside test ! -e /var/lib/pacemaker/lrm/secrets || fail "the stored passwords were left behind"
 files >"$scratch/after"
 left=$(comm -13 "$scratch/before" "$scratch/after" | grep -v '^/var/\(log/journal\|lib/apt\|lib/dpkg\|lib/systemd\)/\|^/etc/[a-z]*-$') || true
 [ -z "$left" ] || fail "left behind: $left"
