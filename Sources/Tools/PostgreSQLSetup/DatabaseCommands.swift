@@ -24,7 +24,8 @@ package let postgreSQLLevel = CommandLevel(
             "switchover", "Make a standby the primary", usage: ["DATABASE [NODE]"],
             details: """
                 Shuts the primary down, promotes the standby, moves the address, and starts the former primary as a standby.
-                Clients must reconnect. A standby that is behind is refused. Without NODE, the one with the least lag is chosen.
+                Clients must reconnect. A standby that is behind is refused. Without NODE, the one that breaks the fewest
+                replication slots is chosen, and among those the one with the least lag.
                 If a replication slot would not move, or a setting would change, it warns first, and asks on a terminal.
                 Unlogged tables are not replicated, so they are empty afterwards.
                 """, words: [.resource, .node]

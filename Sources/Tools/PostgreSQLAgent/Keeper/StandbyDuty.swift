@@ -67,6 +67,7 @@ final class StandbyDuty {
         if let condition = watchStart(facts, data) { return condition }
         guard let connection else {
             guard server.postmaster != nil || node.keeper.phase == .preparing else { return NodeCondition(.stopped) }
+            if server.wasStartedByHand { return try takeOverServer(facts, data) }
             closedSince = server.postmaster == nil ? nil : closedSince ?? .now()
             let closedFor = closedSince.map { Instant.now() - $0 } ?? .zero
             if closedFor > (data.label?.repair == .rewound ? .zero : .seconds(1)),
@@ -126,16 +127,7 @@ final class StandbyDuty {
             try stopServer()
             return NodeCondition(.starting)
         }
-        guard !server.wasStartedByHand else {
-            if facts.isUnmanaged {
-                if try saveUnarchivedWAL(.recovering, facts, data), try pointAtPrimary(facts) { server.reload() }
-                return NodeCondition(
-                    .waiting, because: "it was started by hand, and is restarted when the maintenance ends")
-            }
-            server.log("restarting the server, which was started by hand")
-            try stopServer()
-            return NodeCondition(.starting)
-        }
+        if server.wasStartedByHand { return try takeOverServer(facts, data) }
         let previous = facts.reports[facts.node]
         var streaming = NodeCondition(.standby)
         (streaming.report.follows, streaming.report.timeline) = (facts.record?.term, previous?.timeline)
@@ -175,6 +167,18 @@ final class StandbyDuty {
                     : facts.runningPrimary.map { "it is not streaming from \($0) yet" } ?? "there is no primary")
         }
         return condition
+    }
+
+    /// Restarts a server that was started by hand, unless it is in maintenance. The condition has no promotion score.
+    private func takeOverServer(_ facts: ClusterFacts, _ data: LocalData) throws -> NodeCondition {
+        if facts.isUnmanaged {
+            if try saveUnarchivedWAL(.recovering, facts, data), try pointAtPrimary(facts) { server.reload() }
+            return NodeCondition(
+                .waiting, because: "it was started by hand, and is restarted when the maintenance ends")
+        }
+        server.log("restarting the server, which was started by hand")
+        try stopServer()
+        return NodeCondition(.starting)
     }
 
     /// Clears what is left from this node's time as the primary. The slots had kept WAL that a rewind would have needed.
