@@ -516,14 +516,7 @@ let package = Package(
                     ]),
                 library(
                     "WebConsole",
-                    [
-                        "AccessControl", "Accounts", "Agents", "APIMessages", "Applications", "CIB", "CIBReading",
-                        "CLinux", "ClusterClient", "ClusterCommands", "ClusterConfiguration", "ClusterSession",
-                        "ClusterSetup", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "Explanation",
-                        "Incidents", "JSONText", "LocalIPC", "NetworkAddresses", "NetworkConditions",
-                        "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules", "PostgreSQLSetup", "Scheduler",
-                        "SystemAccess", "TLSSessions", "ToolReports", "WebServer", "XMLTree",
-                    ]),
+                    ["AccessControl", "Accounts", "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "CLinux", "ClusterClient", "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "EventLoop", "Explanation", "Incidents", "JSONText", "LocalIPC", "NetworkAddresses", "NetworkConditions", "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules", "PostgreSQLSetup", "Scheduler", "SystemAccess", "TLSSessions", "ToolReports", "WebServer", "XMLTree"]),
                 library(
                     "Notifying",
                     [

@@ -375,7 +375,11 @@ def test_setup_refuses_a_stale_node_and_sync_a_link_of_the_database_user(new_clu
     cluster.set_up()
     cluster.sh("n2", "mkdir /etc/innocent")
     cluster.sh("n2", f"mv {CONFIGURATION} {CONFIGURATION}.real; ln -s /etc/innocent {CONFIGURATION}; chown -h postgres {CONFIGURATION}")
-    assert "does not belong to root" in words(cluster, "-F resource sync db", status=1)
+    assert "leads through a symbolic link" in words(cluster, "-F resource sync db", status=1)
+    for data in (f"{CONFIGURATION}/new/data", CONFIGURATION):
+        instance = f', "config_file": "/etc/postgresql/{VERSION}/new/postgresql.conf"' * (data == CONFIGURATION)
+        task = f'{{"data_directory": "{data}", "bin_directory": "/usr/lib/postgresql/{VERSION}/bin"{instance}}}'
+        assert "leads through a symbolic link" in cluster.sh("n2", "crm __task postgresql create 2>&1 || true", task).stdout
     assert cluster.sh("n2", "stat -c %U /etc/innocent; ls /etc/innocent").stdout == "root\n"
     cluster.sh("n2", f"rm {CONFIGURATION}; mv {CONFIGURATION}.real {CONFIGURATION}")
 
@@ -399,6 +403,13 @@ def test_servers_that_cannot_admit_readers_without_more_wal(new_cluster):
     cluster.crm("node online n2")
     cluster.wait_until_replicating()
     assert not former_directories(cluster, "n2")
+
+    # One that was started by hand could turn to the archive during its promotion, so it has no score until it is restarted.
+    cluster.crm("--wait maintenance on")
+    cluster.sh("n2", f"pg_ctlcluster {VERSION} main stop; pg_ctlcluster -o --hot_standby=off {VERSION} main start")
+    expect_status(cluster, "it was started by hand")
+    cluster.crm("maintenance off")
+    cluster.wait_until_replicating()
 
     assert lose_standby(cluster)
     savepoints = "".join(f"savepoint s; insert into commits values (-{number});" for number in range(1, 100))

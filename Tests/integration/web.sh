@@ -3,7 +3,7 @@
 # look at what would happen, sees it go down, and continues on the other node. Besides: who may log in, what the rules leave to him, and the metrics as Prometheus reads them.
 # shellcheck source-path=SCRIPTDIR source=web-library.bash
 . "$(dirname "$0")/web-library.bash"
-need promtool
+need openssl promtool
 
 make_pair
 start_web_nodes n1 n2
@@ -130,6 +130,41 @@ for metric in 'ha_cluster_pacemaker_nodes{node="n1",status="online",type="member
     'lockstep_recovery_seconds_count{resource="shop"} [1-9]' 'ha_cluster_corosync_rings{.*number="0".*} 1'; do
     grep -q "^$metric" "$scratch/answer" || fail "the metrics lack $metric: $(grep "^ha_cluster_corosync" "$scratch/answer")"
 done
+
+# Certificates are renewed as certbot does it: with a key that only root can read, by redirecting two links.
+issue() { # NAME DAYS
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=n2 -days "$2" \
+        -keyout "$scratch/$1.key" -out "$scratch/$1.pem" 2>/dev/null
+}
+fingerprint() { openssl x509 -noout -fingerprint -sha256 | cut -d = -f 2; }
+serves() { # NAME
+    local wanted
+    wanted=$(fingerprint <"$scratch/$1.pem")
+    [ "$(in_node client openssl s_client -connect 10.97.0.2:7630 </dev/null 2>/dev/null | fingerprint)" = "$wanted" ] &&
+        [[ $(on_page status 2>&1) = *"$wanted"* ]]
+}
+issue old 2
+issue new 90
+for part in pem key; do ln -s old.$part "$scratch/live.$part"; done
+on_page enable --certificate "$scratch/live.pem" --key "$scratch/live.key" >/dev/null 2>&1
+on n1 check survive >/dev/null 2>&1 || true
+wait_for 10 "the other node's warning" status_says n1 "On n2, the web UI's certificate expires in"
+ln -sf new.pem "$scratch/live.pem"
+wait_for 20 "a warning about the half-finished renewal" status_says n2 "still serves its previous certificate"
+if on_page enable 2>/dev/null; then fail "a certificate was accepted with another's key"; fi
+serves old || fail "a half-finished renewal has replaced the certificate"
+kill "$(cat "$scratch/n2/run/web.pid")"
+is_closed() { [ "$(ask /)" = 000 ]; }
+wait_for 10 "the server to end" is_closed
+# shellcheck disable=SC2016
+in_node n2 env LOCKSTEP_ROOT="$scratch/n2" sh -c '"$0" web serve >/dev/null 2>&1 & echo $! >"$LOCKSTEP_ROOT/run/web.pid"' "$bin/lockstep"
+wait_for 20 "the previous certificate after a restart" serves old
+ln -sf new.key "$scratch/live.key"
+wait_for 20 "the renewed certificate" serves new
+if status_says n2 certificate; then fail "the status still warns: $(on n2 status)"; fi
+{ cat "$scratch/new.pem"; head -n 4 "$scratch/old.pem"; } >"$scratch/cut.pem"
+ln -sf cut.pem "$scratch/live.pem"
+[[ $(on_page status 2>&1) = *"cannot be used"* ]] || fail "a truncated chain was accepted"
 
 on_page disable
 expect 000 /

@@ -32,6 +32,13 @@
     F(TLS, int, gnutls_bye, (gnutls_session_t session, gnutls_close_request_t how), (session, how)) \
     F(TLS, int, gnutls_error_is_fatal, (int code), (code)) \
     F(TLS, const char *, gnutls_strerror, (int code), (code)) \
+    F(TLS, int, gnutls_certificate_allocate_credentials, (gnutls_certificate_credentials_t *server), (server)) \
+    F(TLS, void, gnutls_certificate_free_credentials, (gnutls_certificate_credentials_t server), (server)) \
+    F(TLS, int, gnutls_certificate_set_x509_key_mem, \
+      (gnutls_certificate_credentials_t server, const gnutls_datum_t *chain, const gnutls_datum_t *key, \
+       gnutls_x509_crt_fmt_t format), (server, chain, key, format)) \
+    F(TLS, time_t, gnutls_x509_crt_get_activation_time, (gnutls_x509_crt_t crt), (crt)) \
+    F(TLS, time_t, gnutls_x509_crt_get_expiration_time, (gnutls_x509_crt_t crt), (crt)) \
     F(TLS, int, gnutls_x509_privkey_init, (gnutls_x509_privkey_t *key), (key)) \
     F(TLS, void, gnutls_x509_privkey_deinit, (gnutls_x509_privkey_t key), (key)) \
     F(TLS, int, gnutls_x509_privkey_generate, \

@@ -5,6 +5,8 @@ extension File {
     package enum Permissions: Sendable {
         /// The file gets this mode and is owned by the current user, regardless of the old file.
         case exactly(UInt32)
+        /// The file has this owner and mode before it gets its name.
+        case owned(user: UInt32, group: UInt32, mode: UInt32)
         /// The new file gets the owner and mode of the file that it replaces. If there is no such file, it gets the
         /// mode `orNew`. With `isSecret`, the permission bits for "others" are cleared.
         case preserved(orNew: UInt32, isSecret: Bool = false)
@@ -54,6 +56,9 @@ extension File {
     private func apply(_ permissions: Permissions, replacing original: String) throws(SystemCallFailure) {
         switch permissions {
         case .exactly(let mode): try setMode(mode)
+        case .owned(let user, let group, let mode):
+            guard fchown(descriptor, user, group) == 0 else { throw .latest("cannot change the owner of \(path)") }
+            try setMode(mode)
         case .preserved(var mode, let isSecret):
             if let old = Self.status(of: original) {
                 // Only root can change the owner, but other users can keep a group that they belong to.

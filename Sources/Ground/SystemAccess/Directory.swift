@@ -61,6 +61,19 @@ package enum Directory {
 /// Removes repeated and trailing slashes from an absolute path.
 package func normalizedPath(_ path: String) -> String { "/" + path.split(separator: "/").joined(separator: "/") }
 
+/// Completes a relative path with the working directory. Symbolic links are not resolved.
+package func absolutePath(_ path: String) -> String {
+    path.hasPrefix("/") ? path : normalizedPath("\(linkTarget("/proc/self/cwd") ?? "")/\(path)")
+}
+
+/// Returns the directory that contains an absolute path.
+package func parentDirectory(of path: String) -> String { "/" + pathComponents(path).dropLast().joined(separator: "/") }
+
+/// Returns whether a path is a directory or lies below it. Symbolic links are not resolved.
+package func isPath(_ path: String, within directory: String) -> Bool {
+    pathComponents(path).starts(with: pathComponents(directory))
+}
+
 /// Returns an absolute path with its symbolic links resolved, as `readlink -m` does: its components need not exist.
 package func resolvedPath(_ path: String) -> String {
     var (done, left, links) = ([Substring](), path.split(separator: "/")[...], 0)

@@ -22,12 +22,29 @@ package struct File: ~Copyable {
         ownsDescriptor = false
     }
 
+    init(owning descriptor: Int32, name: String) {
+        path = name
+        self.descriptor = descriptor
+        ownsDescriptor = true
+    }
+
     deinit { if ownsDescriptor { close(descriptor) } }
 
     /// Opens an input file that was named on a command line, where `-` means standard input.
     package static func input(_ path: String) throws(SystemCallFailure) -> File {
         if path == "-" { return File(borrowing: STDIN_FILENO, name: "standard input") }
         return try File(path, flags: O_RDONLY)
+    }
+
+    /// Opens a file with the rights of the user who controls it, and fails if it is a pipe or a device, which could block.
+    /// With more rights than that user, use `PinnedPath`.
+    package static func regular(_ path: String, flags: Int32 = 0) throws(SystemCallFailure) -> File {
+        let file = try File(path, flags: flags | O_NONBLOCK | O_NOCTTY)
+        var status = stat()
+        guard fstat(file.descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
+            throw SystemCallFailure("\(path) is not a regular file", code: EINVAL)
+        }
+        return file
     }
 
     /// Opens a file for writing, creating or truncating it. `mode` applies to a new file and is subject to the umask.
@@ -59,6 +76,12 @@ package struct File: ~Copyable {
         let content = try read(upTo: min(limit, .max - 1) + 1)
         guard content.count <= limit else { throw SystemCallFailure("cannot read \(path)", code: EFBIG) }
         return content
+    }
+
+    /// Reads the last `count` bytes, or all of a shorter file.
+    package func read(last count: Int) throws(SystemCallFailure) -> [UInt8] {
+        if lseek(descriptor, -count, SEEK_END) < 0 { lseek(descriptor, 0, SEEK_SET) }
+        return try read(upTo: count)
     }
 
     /// Reads a whole file. Fails with `EFBIG` if it is larger than `limit` bytes.

@@ -52,8 +52,17 @@ package struct ServerCertificate: Sendable, Equatable {
             key: try Self.output { gnutls_x509_privkey_export(key, GNUTLS_X509_FMT_PEM, $0, $1) })
     }
 
-    /// Returns the SHA-256 fingerprint of the certificate in the format that browsers use: `AB:12:…`.
-    package func fingerprint() throws(TLSError) -> String {
+    /// What identifies a certificate, and when it is valid.
+    package struct Summary: Sendable {
+        /// The SHA-256 fingerprint in the format that browsers use: `AB:12:…`.
+        package let fingerprint: String
+        /// In seconds since 1970.
+        package let start: Int64
+        package let expiry: Int64
+    }
+
+    /// Describes the first certificate of the chain.
+    package func summary() throws(TLSError) -> Summary {
         try GnuTLS.load()
         let parsed = try GnuTLS.create { gnutls_x509_crt_init($0) }
         defer { gnutls_x509_crt_deinit(parsed) }
@@ -61,7 +70,10 @@ package struct ServerCertificate: Sendable, Equatable {
             throw TLSError("the certificate is not in PEM format")
         }
         let digest = try Self.output { gnutls_x509_crt_get_fingerprint(parsed, GNUTLS_DIG_SHA256, $0, $1) }
-        return digest.map { ($0 < 0x10 ? "0" : "") + String($0, radix: 16, uppercase: true) }.joined(separator: ":")
+        let pairs = digest.map { ($0 < 0x10 ? "0" : "") + String($0, radix: 16, uppercase: true) }
+        return Summary(
+            fingerprint: pairs.joined(separator: ":"), start: Int64(gnutls_x509_crt_get_activation_time(parsed)),
+            expiry: Int64(gnutls_x509_crt_get_expiration_time(parsed)))
     }
 
     private static func alternativeName(_ name: String) -> (gnutls_x509_subject_alt_name_t, [UInt8]) {

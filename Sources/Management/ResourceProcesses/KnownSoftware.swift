@@ -1,5 +1,4 @@
 package import Agents
-internal import Glibc
 package import SystemAccess
 
 /// Where to look for the processes of common agents. `KnownAgent` decides whether they may be signaled.
@@ -42,8 +41,7 @@ package enum ProcessHints {
 
     /// Returns the second word of each line that begins with a keyword, or with an XML tag of that name.
     private static func values(after keyword: String, in path: String) -> [String] {
-        guard File.isRegular(path), let bytes = try? File(path, flags: O_RDONLY | O_NONBLOCK).read(upTo: 256 << 10)
-        else { return [] }
+        guard let bytes = try? PinnedPath.lookUp(path).open().read(upTo: 256 << 10) else { return [] }
         let separators = Array(" \t\r;\"'<>".utf8)
         return bytes.split(separator: UInt8(ascii: "\n")).compactMap { line in
             let words = line.split(maxSplits: 2, whereSeparator: separators.contains)

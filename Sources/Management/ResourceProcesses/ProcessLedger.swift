@@ -176,16 +176,19 @@ extension ProcessSnapshot {
 
     /// Returns the process that a PID file names. This can block.
     ///
-    /// The result is `nil` if the file is stale, which means older than the process that has the ID now, or if it, or
-    /// the link at `path`, belongs to an unprivileged user other than the process's.
+    /// The result is `nil` if the file is stale, which means older than the process that has the ID now, or if an
+    /// unprivileged user other than the process's could have written it or led the path there.
     package func process(namedBy path: String) -> ProcessStatus? {
-        var (link, file, owner, now) = (stat(), stat(), stat(), timespec())
-        guard lstat(path, &link) == 0, stat(path, &file) == 0, file.st_mode & S_IFMT == S_IFREG,
-            let bytes = try? File(path, flags: O_RDONLY | O_NONBLOCK).read(upTo: 32),
+        var (owner, now) = (stat(), timespec())
+        guard let pinned = try? PinnedPath.lookUp(path), case let file = pinned.status,
+            let bytes = try? pinned.open().read(upTo: 32),
             let word = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace).first,
             let process = Int32(word).flatMap({ processes[$0] })?.status,
-            stat("/proc/\(process.id)", &owner) == 0, Set([link.st_uid, file.st_uid]).isSubset(of: [0, owner.st_uid])
+            stat("/proc/\(process.id)", &owner) == 0
         else { return nil }
+        let isOwn =
+            owner.st_uid != 0 && (file.st_uid == owner.st_uid || file.st_uid == 0 && file.st_gid == owner.st_gid)
+        guard pinned.isProtected || isOwn && file.st_mode & S_IWOTH == 0 else { return nil }
         clock_gettime(CLOCK_REALTIME, &now)
         let fileAge =
             Double(now.tv_sec) - Double(file.st_mtim.tv_sec) + Double(now.tv_nsec - file.st_mtim.tv_nsec) / 1e9

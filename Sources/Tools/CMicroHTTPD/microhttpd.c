@@ -44,6 +44,12 @@ int lockstep_http_socket(struct MHD_Connection *connection) {
     return LATE_ADDRESS(MHD, MHD_get_connection_info)(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
 }
 
+void *lockstep_http_tls_session(struct MHD_Connection *connection) {
+    const union MHD_ConnectionInfo *info =
+        LATE_ADDRESS(MHD, MHD_get_connection_info)(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
+    return info ? info->tls_session : NULL;
+}
+
 size_t lockstep_http_header_size(struct MHD_Connection *connection) {
     const union MHD_ConnectionInfo *info =
         LATE_ADDRESS(MHD, MHD_get_connection_info)(connection, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);

@@ -1,4 +1,5 @@
 internal import Accounts
+internal import Applications
 internal import CLinux
 internal import ClusterClient
 internal import ClusterCommands
@@ -12,7 +13,7 @@ internal import ToolReports
 internal import WebServer
 
 /// A request from the unprivileged web server to its privileged helper: check a password, check an account, query
-/// the cluster layer, or read the configuration history.
+/// the cluster layer, read the configuration history, or wait for a renewed certificate.
 ///
 /// Each request runs in its own process, so that a slow or broken PAM module cannot delay other requests.
 enum PrivilegedRequest {
@@ -27,6 +28,8 @@ enum PrivilegedRequest {
     case messaging
     /// Reads a `HistoryPage`.
     case history(newest: Int, count: Int)
+    /// See `CertificateRenewal`.
+    case renewal(of: ServedCertificate, digest: String)
 
     private var json: JSON {
         switch self {
@@ -36,6 +39,7 @@ enum PrivilegedRequest {
             .object([
                 "user": .string(login.user), "stamp": .string(login.passwordStamp), "origin": .string(login.origin),
             ])
+        case .renewal(let served, let digest): .object(["served": served.json, "digest": .string(digest)])
         case .messaging: .object([])
         case .history(let newest, let count):
             .object(["newest": .integer(Int64(newest)), "count": .integer(Int64(count))])
@@ -135,6 +139,9 @@ enum PrivilegedRequest {
     }
 
     private static func outcome(of order: JSON, _ session: Session) -> JSON {
+        if let served = order["served"].flatMap({ ServedCertificate($0) }), let digest = order["digest"]?.string {
+            return CertificateRenewal.answer(for: served, digest: digest, root: session.root, connection: STDIN_FILENO)
+        }
         if let user = order["user"]?.string {
             let (accounts, origin) = (WebAccounts(session: session), order["origin"]?.string ?? "")
             let claimed = WebLogin(user: user, origin: origin, passwordStamp: order["stamp"]?.string ?? "")

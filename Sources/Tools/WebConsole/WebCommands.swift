@@ -1,10 +1,12 @@
 internal import APIMessages
+internal import Applications
 internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes
 internal import CommandLineSupport
 internal import Glibc
 internal import NetworkAddresses
+internal import SystemAccess
 internal import TLSSessions
 internal import ToolReports
 internal import WebServer
@@ -34,6 +36,7 @@ package let webLevel = CommandLevel(
             guard try directory.settings() != nil else { return session.console.note("the web UI is already disabled") }
             try stopServing(session, directory)
             directory.removeSettings()
+            ServedCertificate.remove(root: session.root)
         },
         Command("status", "Show the URLs of the web UI and the Prometheus metrics") { session, _ in
             let directory = WebDirectory(root: session.root)
@@ -64,13 +67,17 @@ private func enableWeb(_ session: Session, _ arguments: Arguments) throws {
         guard let certificate = arguments.value("certificate"), let key = arguments.value("key") else {
             throw CommandFailure.usage("--certificate and --key must be specified together")
         }
-        settings.certificate = certificate.isEmpty ? nil : certificate
-        settings.key = key.isEmpty ? nil : key
+        // The server has another working directory. Links stay, because a renewal may redirect them.
+        settings.certificate = certificate.isEmpty ? nil : absolutePath(certificate)
+        settings.key = key.isEmpty ? nil : absolutePath(key)
     }
     do { try WebServer.loadLibrary() } catch { throw CommandFailure(.notInstalled, error.description) }
-    try directory.store(settings)
     try directory.prepare(names: reachableNames(session, settings))
+    // A mistake must not take down a server that is running.
+    let certificate = try directory.requireCertificate(settings)
+    try directory.store(settings)
     try stopServing(session, directory)
+    directory.keepCopy(of: certificate)
     try startServing(session, directory)
     try printWebStatus(session, directory, settings)
 }
@@ -88,11 +95,15 @@ private func printWebStatus(_ session: Session, _ directory: WebDirectory, _ set
     let name = reachableNames(session, settings).first ?? "localhost"
     let place = "https://\(name.contains(":") ? "[\(name)]" : name):\(settings.port)/"
     let console = session.console
-    let fingerprint = try? directory.certificate(settings).fingerprint()
+    let isRunning = isServing(settings)
+    let served = isRunning ? ServedCertificate(root: session.root) : nil
+    let fingerprint = served?.fingerprint
+    // A server of Lockstep 1.0.0 keeps no record.
+    let unknown = isRunning ? "unknown. To restart the server, run: \(session.programName) web enable" : "none"
     for (title, text) in [
         ("Web UI", place),
         ("Log in as", "root or a member of the haclient group, with the account's password on this node"),
-        ("Fingerprint", fingerprint ?? "unknown (the certificate cannot be read)"),
+        ("Fingerprint", fingerprint ?? unknown),
         ("Metrics", "\(place)metrics (the bearer token is in \(directory.metricsToken))"),
     ] {
         let line = (title + ":").padded(to: 15) + " " + text
@@ -102,7 +113,16 @@ private func printWebStatus(_ session: Session, _ directory: WebDirectory, _ set
         console.printLines(
             isBroken ? "\(line.prefix(half))\n\("".padded(to: 16))\(line.dropFirst(half))" : line, hanging: 16)
     }
-    if !isServing(settings) {
+    if var served {
+        do throws(CommandFailure) {
+            served.problem = nil
+            if try directory.renewal(of: served.fingerprint, settings).summary.fingerprint != served.fingerprint {
+                console.note("the files hold a new certificate, which the server reloads within a few seconds")
+            }
+        } catch { served.problem = error.message }
+        for warning in served.warnings(at: session.facilities.now().seconds) { console.warning(warning) }
+    }
+    if !isRunning {
         throw CommandFailure(
             .unavailable, "the web UI is enabled, but nothing is listening on port \(settings.port)",
             advice: "To start it, run: \(session.programName) web enable. If that fails, see the error by running: "

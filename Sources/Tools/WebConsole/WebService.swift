@@ -1,7 +1,9 @@
 internal import Accounts
+internal import Applications
 internal import ClusterConfiguration
 internal import ClusterSession
 internal import CommandLineSupport
+internal import EventLoop
 internal import Glibc
 internal import NetworkAddresses
 internal import SystemAccess
@@ -16,11 +18,13 @@ func serveWeb(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure(
             .configuration, "the web UI is disabled", advice: "To enable it, run: \(session.programName) web enable")
     }
-    let certificate = try directory.certificate(settings)
+    let certificate = try directory.certificateAtStart(settings)
     let word = String(decoding: try readFile(directory.metricsToken).filter { $0 > 0x20 }, as: UTF8.self)
-    let listener = try listen(settings)
     // The daemon creates this directory too. It must be accessible to every client of the daemon.
     mkdir(NodeDirectory(root: session.root).run, 0o755)
+    // A command that finds the port open must also find the record.
+    certificate.record(file: settings.certificate).store(root: session.root)
+    let listener = try listen(settings)
     try PrivilegedRequest.startHelper(at: directory.helperSocket, PrivilegedRequest.serveArguments(session))
     // The cluster daemon has priority over the web server.
     setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 10)
@@ -30,8 +34,13 @@ func serveWeb(_ session: Session, _ arguments: Arguments) throws {
         helperSocket: directory.helperSocket,
         metricsToken: word)
     let site = WebRouter(backend)
+    let (renewals, thread) = (CredentialStore(), try WorkQueue(name: "certificate"))
+    thread.submit { [file = settings.certificate, socket = directory.helperSocket] in
+        CertificateRenewal.follow(from: certificate, file: file, helperSocket: socket, into: renewals)
+    }
+    defer { withExtendedLifetime(thread) {} }
     do throws(WebServerError) {
-        try WebServer(certificate: certificate) { site.answer($0) }.run(listener: listener)
+        try WebServer(certificate: certificate.pair, renewals: renewals) { site.answer($0) }.run(listener: listener)
     } catch { throw CommandFailure(.unavailable, error.description) }
 }
 

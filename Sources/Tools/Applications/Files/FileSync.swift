@@ -5,6 +5,7 @@ package import ClusterSession
 internal import ClusterTypes
 package import CommandLineSupport
 internal import JSONText
+internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 

@@ -33,23 +33,34 @@ struct RequiredFile: Equatable {
     static func all(under paths: [String]) -> [RequiredFile] {
         var (found, pending) = ([RequiredFile](), Array(paths.reversed()))
         while found.count < countLimit, let path = pending.popLast() {
-            guard let file = RequiredFile(path: path, followsLink: paths.contains(path) && Directory.exists(path))
+            guard let pinned = try? pin(path, isDeclared: paths.contains(path)), let file = RequiredFile(path, pinned)
             else { continue }
             found.append(file)
-            if file.kind == .directory { pending += Directory.names(in: path).sorted(by: >).map { path + "/" + $0 } }
+            guard file.kind == .directory else { continue }
+            pending += pinned.withPath { Directory.names(in: $0) }.prefix(countLimit).reversed().map { path + "/" + $0 }
         }
         return found
     }
 
-    /// Returns `nil` for something that does not exist, or is a socket or device.
-    private init?(path: String, followsLink: Bool) {
-        var status = stat()
-        guard (followsLink ? stat(path, &status) : lstat(path, &status)) == 0 else { return nil }
-        switch status.st_mode & S_IFMT {
+    /// Returns why root does not follow a declared path, if it does not.
+    static func refusal(of path: String) -> String? {
+        do { _ = try pin(path, isDeclared: true) } catch { return (error as? PinnedPath.Refusal)?.description }
+        return nil
+    }
+
+    /// A link at a declared path stands for its directory.
+    private static func pin(_ path: String, isDeclared: Bool) throws -> PinnedPath {
+        try PinnedPath.lookUp(path, followsLastLink: isDeclared && Directory.exists(path))
+    }
+
+    /// Returns `nil` for a pipe, socket or device.
+    private init?(_ path: String, _ pinned: PinnedPath) {
+        let status = pinned.status
+        switch pinned.type {
         case S_IFDIR: (kind, content) = (.directory, "")
-        case S_IFLNK: (kind, content) = (.link, linkTarget(path) ?? "")
+        case S_IFLNK: (kind, content) = (.link, pinned.linkTarget ?? "")
         case S_IFREG:
-            let bytes = status.st_size > Self.digestLimit ? nil : try? Self.content(of: path, limit: Self.digestLimit)
+            let bytes = status.st_size > Self.digestLimit ? nil : try? pinned.open().readAll(limit: Self.digestLimit)
             (kind, content) = (.file, bytes.map(md5Digest) ?? "\(status.st_size) bytes")
         default: return nil
         }
@@ -66,17 +77,14 @@ struct RequiredFile: Equatable {
         return NodeFinding(subject: resource, kind: .file, detail: "\(printable(path))\t\(summary)")
     }
 
-    static func content(of path: String, limit: Int = copyLimit) throws -> [UInt8] {
-        let parent = try PinnedDirectory(containing: path)
-        defer { withExtendedLifetime(parent) {} }
-        return try File(parent.entry(path), flags: O_RDONLY | O_NOFOLLOW | O_NONBLOCK).readAll(limit: limit)
+    static func content(of path: String) throws -> [UInt8] {
+        try pin(path, isDeclared: false).open().readAll(limit: copyLimit)
     }
 
     /// Creates or replaces the file on this node.
     ///
     /// - Parameters:
-    ///   - top: The declared path that contains the file. No link below it is followed, and only root's links
-    ///     above it, because the application's user may have made them.
+    ///   - top: The declared path that contains the file. No link below it is followed.
     ///   - backups: The directory under which the previous content is kept.
     func install(_ bytes: [UInt8], under top: String, backups: String) throws {
         guard let user = Account(name: owner)?.number ?? UInt32(owner),
@@ -87,38 +95,38 @@ struct RequiredFile: Equatable {
         guard isPath(path, within: top), !names.contains(".."), let parent = parents.last,
             !parents.contains(where: { $0.count > top.count && linkTarget($0) != nil })
         else { throw CommandFailure(.failure, "one of its directories is a symbolic link there") }
-        // A link at the top stands for its directory.
-        let isLinkedTop = path == top && kind == .directory && Directory.exists(path)
-        let pinned = try PinnedDirectory(isLinkedTop ? path : parent, creates: true)
-        defer { withExtendedLifetime(pinned) {} }
-        let (declared, path) = (path, isLinkedTop ? pinned.entry(".") : pinned.entry(path))
-        let old = RequiredFile(path: path, followsLink: false)
+        let present = try? Self.pin(path, isDeclared: path == top && kind == .directory)
+        let old = present.flatMap { RequiredFile(path, $0) }
         if let old, old.kind != kind {
             throw CommandFailure(
                 .failure, "it is a \(old.kind.rawValue) there, not a \(kind.rawValue). Remove it first")
         }
-        switch kind {
-        case .directory: try Directory.create(path, mode: 0o700)
-        case .link:
-            unlink(path)
-            guard symlink(content, path) == 0, lchown(path, user, groupID) == 0 else {
-                throw SystemCallFailure.latest(declared)
+        let changed = CommandFailure(.outdated, "it has just changed there; try again")
+        if kind == .file {
+            let isSame = old?.content == content
+            // The present owner could change the content just before it becomes a set-user-ID program.
+            if let present, isSame, mode & 0o6000 == 0 {
+                return try present.setOwner(user: user, group: groupID, mode: mode)
             }
-            return
-        case .file where old?.content != content:
-            if old != nil {
+            let previous = try present?.open().readAll(limit: Self.digestLimit)
+            guard let new = isSame ? previous : bytes, md5Digest(of: new) == content else { throw changed }
+            if let previous, !isSame {
                 try Directory.create(backups + parent, mode: 0o700, parentMode: 0o700)
-                try File.replace(
-                    backups + declared, with: try Self.content(of: declared, limit: .max), permissions: .exactly(0o600))
+                try File.replace(backups + path, with: previous, permissions: .exactly(0o600))
             }
-            try File.replace(path, with: bytes, via: .perProcess)
-        case .file: break
+            return try PinnedPath.withEntry(path, creating: .directories) {
+                try File.replace(
+                    $0, with: new, permissions: .owned(user: user, group: groupID, mode: mode), via: .perProcess)
+            }
         }
-        let file = try File(path, flags: O_RDONLY | O_NONBLOCK | O_NOFOLLOW)
-        guard fchown(file.descriptor, user, groupID) == 0 else {
-            throw SystemCallFailure.latest("cannot change the owner of \(declared)")
+        try PinnedPath.withEntry(path, creating: .directories) {
+            guard kind == .link else { return try Directory.create($0, mode: 0o700) }
+            unlink($0)
+            guard symlink(content, $0) == 0 else { throw SystemCallFailure.latest(path) }
         }
-        try file.setMode(mode)
+        let made = try Self.pin(path, isDeclared: path == top && kind == .directory)
+        guard made.type == (kind == .link ? S_IFLNK : S_IFDIR), made.linkTarget ?? "" == content else { throw changed }
+        try made.setOwner(user: user, group: groupID, mode: kind == .link ? nil : mode)
     }
 }
 
@@ -139,52 +147,6 @@ extension RequiredFile {
         (self.path, self.kind, self.mode, self.owner, self.group, self.content) = (
             path, kind, mode, owner, group, content
         )
-    }
-}
-
-/// An open directory that root may write to on a user's behalf. Its path contains no symbolic link of another user, and
-/// cannot be given one later.
-private final class PinnedDirectory {
-    /// `O_PATH`, which Glibc's module does not export.
-    private static let pathOnly: Int32 = 0o10_000_000
-
-    private let file: File
-
-    convenience init(containing path: String) throws {
-        try self.init("/" + path.split(separator: "/").dropLast().joined(separator: "/"))
-    }
-
-    /// - Parameter creates: Whether to create the directories that are missing.
-    init(_ path: String, creates: Bool = false) throws {
-        var current = try File("/", flags: Self.pathOnly)
-        var (names, links) = (Array(path.split(separator: "/").map(String.init).reversed()), 0)
-        while let name = names.popLast() {
-            let entry = "/proc/self/fd/\(current.descriptor)/\(name)"
-            if creates { mkdir(entry, 0o755) }
-            var (status, target) = (stat(), [UInt8](repeating: 0, count: Int(PATH_MAX)))
-            guard let next = try? File(entry, flags: Self.pathOnly | O_NOFOLLOW), fstat(next.descriptor, &status) == 0
-            else {
-                throw SystemCallFailure.latest("cannot open \(path)")
-            }
-            guard status.st_mode & S_IFMT == S_IFLNK else {
-                current = next
-                continue
-            }
-            let length = readlinkat(next.descriptor, "", &target, target.count)
-            links += 1
-            guard [0, geteuid()].contains(status.st_uid), length > 0, links <= 40 else {
-                throw CommandFailure(.failure, "\(path) leads through a symbolic link that does not belong to root")
-            }
-            if target[0] == UInt8(ascii: "/") { current = try File("/", flags: Self.pathOnly) }
-            names += String(decoding: target[..<length], as: UTF8.self).split(separator: "/").map(String.init)
-                .reversed()
-        }
-        file = current
-    }
-
-    /// Returns a path for the entry that has the last name in `path`. It is valid for as long as this object exists.
-    func entry(_ path: String) -> String {
-        "/proc/self/fd/\(file.descriptor)/\(path.split(separator: "/").last ?? ".")"
     }
 }
 

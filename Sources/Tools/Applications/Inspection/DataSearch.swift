@@ -146,5 +146,3 @@ struct DataSearch {
         return budget >= 0 && lstat(path, &status) == 0 ? status : nil
     }
 }
-
-func parentDirectory(of path: String) -> String { String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)]) }

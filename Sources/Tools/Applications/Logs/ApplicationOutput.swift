@@ -1,6 +1,5 @@
 internal import Accounts
 internal import ClusterSession
-internal import Glibc
 internal import JSONText
 internal import SystemAccess
 
@@ -42,11 +41,11 @@ enum ApplicationOutput {
             let tail = systemCommand("setpriv", rights + ["tail", "--bytes=64K", "--", path])
             lines = tail?.lines.map { Line(text: $0) } ?? []
         case .file(let path, nil):
-            guard File.isRegular(path), let file = try? File(path, flags: O_RDONLY | O_NOFOLLOW | O_NONBLOCK) else {
-                return []
+            let text: String
+            do { text = String(decoding: try PinnedPath.lookUp(path).open().read(last: 64 << 10), as: UTF8.self) } catch
+            {
+                text = (error as? PinnedPath.Refusal)?.description ?? ""
             }
-            if lseek(file.descriptor, -(64 << 10), SEEK_END) < 0 { lseek(file.descriptor, 0, SEEK_SET) }
-            let text = String(decoding: (try? file.read(upTo: 64 << 10)) ?? [], as: UTF8.self)
             lines = text.split(whereSeparator: \.isNewline).map { Line(text: String($0)) }
         }
         return lines.filter { !$0.text.allSatisfy(\.isWhitespace) }

@@ -11,7 +11,9 @@ internal import ToolReports
 internal import XMLTree
 
 /// The hidden commands that the daemon and Lockstep's own agents run.
-package let hiddenNodeCommands = [taskCommand, healthCommand, virtualIPCommand, postgreSQLAgentCommand]
+package let hiddenNodeCommands = [
+    taskCommand, healthCommand, virtualIPCommand, postgreSQLAgentCommand, agentFileCommand,
+]
 
 /// `__task KIND ARGUMENT…`: carries out a `NodeTask`.
 private let taskCommand = Command("__task", "Carry out a task for the daemon", takesRawWords: true) {
@@ -40,7 +42,9 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
     case .log: return try NodeLog(session).recentLines(of: task.arguments).joined(separator: "\n")
     case .lastLines:
         return try NodeLog(session).lastLines(of: word(0), before: Int64(word(1)) ?? .max).joined(separator: "\n")
-    case .readiness: return JSON.array(try ReadinessCheck(session).findings().map(\.json)).text
+    case .readiness:
+        return JSON.array(try (ServedCertificate.findings(session) + ReadinessCheck(session).findings()).map(\.json))
+            .text
     case .inspect:
         let node = try NodeView(session, proposal: try XMLElement(parsing: Array(task.input.utf8)))
         return JSON.array(try Inspection(session, node).findings(aboutProposed: task.arguments).map(\.json)).text
@@ -52,7 +56,11 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
         return try DatabaseTask.perform(task.arguments, input: task.input, session) { words in
             if hasServiceManager(session) { try? systemctl(words) }
         }
-    case .listFiles: return JSON.array(RequiredFile.all(under: task.arguments).map(\.json)).text
+    case .listFiles:
+        if let refusal = task.arguments.compactMap(RequiredFile.refusal).first {
+            throw CommandFailure(.failure, refusal)
+        }
+        return JSON.array(RequiredFile.all(under: task.arguments).map(\.json)).text
     case .readFile: return HexText.text(try RequiredFile.content(of: word(0)))
     case .writeFile:
         guard let json = try? JSON(parsing: task.input.utf8), let file = json["file"].flatMap(RequiredFile.init),

@@ -52,8 +52,3 @@ extension ConfigurationReader {
         return paths.filter { $0.hasPrefix("/") }.map { normalizedPath(String($0)) }
     }
 }
-
-/// Returns whether a path is a directory or lies below it.
-func isPath(_ path: String, within directory: String) -> Bool {
-    path.split(separator: "/").starts(with: directory.split(separator: "/"))
-}

@@ -71,6 +71,7 @@ struct ReadinessCheck {
     func findings(about primitive: ConfiguredPrimitive, budget: inout Int) -> [NodeFinding] {
         let paths = node.reader.requiredFiles(of: primitive).filter(isLocal)
         var problems = paths.filter { !fileExists($0) }.map { "\($0) does not exist" }
+        problems += paths.compactMap(RequiredFile.refusal)
         if let agent = AgentReference(of: primitive.element), agent != .remoteConnection,
             let problem = problem(of: agent, primitive, budget: &budget)
         {

@@ -18,6 +18,9 @@ struct MHD_Daemon *lockstep_http_start(const char *certificate, const char *key,
 /// Returns the socket of a connection.
 int lockstep_http_socket(struct MHD_Connection *connection);
 
+/// Returns the `gnutls_session_t` of a connection, or NULL if it does not use TLS.
+void *lockstep_http_tls_session(struct MHD_Connection *connection);
+
 /// Returns the size of the current request's header in bytes, or 0 if the header is incomplete.
 size_t lockstep_http_header_size(struct MHD_Connection *connection);
 

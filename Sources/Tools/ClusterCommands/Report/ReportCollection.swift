@@ -124,11 +124,12 @@ final class ReportCollection {
         if order.takesOwnLog { logs.insert(session.logFile, at: 0) }
         var analysis = takeCrashReports()
         for path in logs {
-            guard let bytes = try? readFile(path) else {
-                missing.append(SystemCallFailure.latest(path).description)
+            let bytes: [UInt8]
+            do { bytes = try PinnedPath.lookUp(path).open().read(last: Self.logLimit) } catch {
+                missing.append("\(error)")
                 continue
             }
-            let end = redaction.text(String(decoding: bytes.suffix(Self.logLimit), as: UTF8.self))
+            let end = redaction.text(String(decoding: bytes, as: UTF8.self))
             write(String(path.split(separator: "/").last ?? "log"), end)
             for line in end.split(separator: "\n") where belongsInAnalysis(line) {
                 analysis += line + "\n"

@@ -4,6 +4,7 @@ internal import ClusterTypes
 internal import CommandLineSupport
 internal import Glibc
 internal import RegularExpressions
+internal import SystemAccess
 internal import ToolReports
 internal import XMLTree
 
@@ -99,18 +100,35 @@ struct ReportRequest {
 
     /// Copies or archives the directory to the destination, and returns the resulting path.
     func deliver(_ directory: String) throws(CommandFailure) -> String {
-        if isDirectory {
-            guard runShellLine("cp -r '\(directory)' '\(destination)'") else {
-                throw CommandFailure(.cannotCreate, "cannot write \(destination)")
-            }
-            return destination
+        // The destination may be in a service's directory, where cp and tar would follow that user's links.
+        do { return try isDirectory ? copy(directory) : archive(directory) } catch {
+            throw error as? CommandFailure ?? CommandFailure(.cannotCreate, "cannot write the report: \(error)")
         }
-        let hasBZip2 = runShellLine("command -v bzip2 >/dev/null")
-        let file = destination + (hasBZip2 ? ".tar.bz2" : ".tar.gz")
-        let parent = "\(directory)/.."
-        guard runShellLine("umask 077; tar -C '\(parent)' \(hasBZip2 ? "-cjf" : "-czf") '\(file)' '\(name)'") else {
-            throw CommandFailure(.cannotCreate, "cannot write \(file)")
+    }
+
+    private func copy(_ directory: String) throws -> String {
+        let path = Directory.exists(destination) ? "\(destination)/\(name)" : destination
+        try PinnedPath.withEntry(absolutePath(path)) { try Directory.create($0, mode: 0o700) }
+        let target = try PinnedPath.lookUp(path)
+        guard target.isProtected else {
+            throw CommandFailure(.cannotCreate, "another user can write to \(path). Choose another destination")
         }
-        return file
+        let isCopied = target.withPath {
+            runShellLine("cp -r \"$1/.\" \"$2/\"", directory, $0.replacing("self", with: String(getpid())))
+        }
+        guard isCopied else { throw CommandFailure(.cannotCreate, "cannot write \(destination)") }
+        return destination
+    }
+
+    private func archive(_ directory: String) throws -> String {
+        let (option, suffix) = runShellLine("command -v bzip2 >/dev/null") ? ("-cjf", ".tar.bz2") : ("-czf", ".tar.gz")
+        guard runShellLine("tar -C \"$1/..\" \(option) \"$1\(suffix)\" \"$2\"", directory, name) else {
+            throw CommandFailure(.cannotCreate, "cannot write \(directory)\(suffix)")
+        }
+        try PinnedPath.withEntry(absolutePath(destination + suffix)) {
+            try File.replace(
+                $0, with: try File.read(directory + suffix), permissions: .exactly(0o600), via: .perProcess)
+        }
+        return destination + suffix
     }
 }

@@ -54,6 +54,7 @@ package struct StatusWarnings {
         if let boot = bootWarning(activity) { lines.append(boot) }
         lines += unitWarnings(present, activity, programName: programName)
         lines += applicationWarnings(activity, programName: programName)
+        lines += certificateWarnings(activity, session)
         lines += alertWarnings(present, activity, programName: programName)
         if activity.hasOlderMember, present.status.instances.contains(where: { $0.meta["health-check"] != nil }) {
             lines.append(

@@ -30,8 +30,8 @@ struct WALQueue {
                     timeline < end.timeline || timeline == end.timeline && isComplete(name, at: end.position),
                     !["ready", "done"].contains(where: { fileExists(marker(of: name, $0)) })
                 else { continue }
-                try File.write(
-                    [], to: marker(of: name, areOwn && timeline == end.timeline ? "ready" : "done"), mode: 0o600)
+                _ = try File.regular(
+                    marker(of: name, areOwn && timeline == end.timeline ? "ready" : "done"), flags: O_CREAT)
             }
         }
     }
@@ -56,7 +56,7 @@ struct WALQueue {
                 try Directory.create(directory, mode: 0o700)
             }
             try Directory.sync(containing: other.path)
-            try File.replace("\(other.path)/\(file)", with: try File.read("\(path)/\(file)", limit: 1 << 30))
+            try File.replace("\(other.path)/\(file)", with: try File.regular("\(path)/\(file)").readAll(limit: 1 << 30))
             try File.replace(other.marker(of: file, "ready"), with: [])
         }
         try markDone([file])

@@ -38,7 +38,7 @@ struct DataDirectory {
     var data: LocalData {
         // The system identifier is the first field of the control file in every release.
         let start = try? user.acting {
-            try File(path + "/global/pg_control", flags: O_RDONLY | O_NONBLOCK).read(upTo: 8)
+            try File.regular(path + "/global/pg_control").read(upTo: 8)
         }
         let system = start?.count == 8 ? start?.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) } : nil
         return LocalData(
@@ -63,8 +63,9 @@ struct DataDirectory {
     /// file is then overwritten in the space that it has.
     private static func replace(_ path: String, with text: String) throws(SystemCallFailure) {
         do { try File.replace(path, with: Array(text.utf8)) } catch {
-            guard [ENOSPC, EDQUOT].contains(error.code), let old = try? File.read(path) else { throw error }
-            let file = try File(path, flags: O_WRONLY)
+            guard [ENOSPC, EDQUOT].contains(error.code), let old = try? File.regular(path).readAll(limit: 4 << 20)
+            else { throw error }
+            let file = try File.regular(path, flags: O_WRONLY)
             try file.write(
                 Array(text.utf8) + repeatElement(UInt8(ascii: "\n"), count: max(0, old.count - text.utf8.count)))
             try file.sync()
@@ -90,7 +91,7 @@ struct DataDirectory {
     func configure(_ values: [String: String]) throws -> Bool {
         let file = path + "/postgresql.auto.conf"
         return try user.acting {
-            let old = fileExists(file) ? try File.readText(file).split(separator: "\n").map(String.init) : []
+            let old = fileExists(file) ? try user.readText(file).split(separator: "\n").map(String.init) : []
             let own = values.map { "\($0.key) = \(settingLiteral($0.value))" }.sorted()
             let others = old.filter { values[trimmed($0).prefix { $0 != "=" && !$0.isWhitespace }.lowercased()] == nil }
             guard (others + own).sorted() != old.sorted() else { return false }
@@ -145,8 +146,6 @@ struct DataDirectory {
             ?? true
     }
 }
-
-func parentDirectory(of path: String) -> String { "/" + path.split(separator: "/").dropLast().joined(separator: "/") }
 
 /// Like access(2), but for the effective user.
 func isAccessible(_ path: String, _ mode: Int32) -> Bool { faccessat(AT_FDCWD, path, mode, AT_EACCESS) == 0 }

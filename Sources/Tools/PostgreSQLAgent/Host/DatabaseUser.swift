@@ -44,13 +44,13 @@ struct DatabaseUser {
         return try work()
     }
 
-    /// Reads a small file. It does not block on a named pipe, with which the user could make a stop time out, and so have
-    /// the node fenced.
-    func text(of path: String) -> String? {
-        try? acting {
-            String(decoding: try File(path, flags: O_RDONLY | O_NONBLOCK).readAll(limit: 1 << 20), as: UTF8.self)
-        }
+    /// Reads a file of a limited size. It does not block on a named pipe, with which the user could make a stop time out,
+    /// and so have the node fenced.
+    func readText(_ path: String) throws -> String {
+        try acting { String(decoding: try File.regular(path).readAll(limit: 4 << 20), as: UTF8.self) }
     }
+
+    func text(of path: String) -> String? { try? readText(path) }
 
     /// Returns a program that runs as the user, and ends with this process. Start it outside `acting`.
     func process(_ program: String, _ arguments: [String], variables: [String: String] = [:]) -> Subprocess {
@@ -65,9 +65,8 @@ struct DatabaseUser {
     func createDirectory(_ path: String) throws {
         guard !fileExists(path) else { return }
         if (try? acting { try Directory.create(path, mode: 0o755) }) != nil { return }
-        try Directory.create(path, mode: 0o755)
-        guard lchown(path, account.number, account.primaryGroup) == 0 else {
-            throw SystemCallFailure.latest("cannot change the owner of \(path)")
-        }
+        // Root is needed only where the user cannot write, but the user may have led the path there.
+        let directory = try PinnedPath.lookUp(path, creating: .directories)
+        if directory.isNew { try directory.setOwner(user: account.number, group: account.primaryGroup) }
     }
 }

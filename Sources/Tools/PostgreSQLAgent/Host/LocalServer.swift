@@ -87,9 +87,7 @@ struct LocalServer {
     /// The last error in the server's log.
     var lastError: String? {
         let tail = try? user.acting {
-            let file = try File(settings.logFile, flags: O_RDONLY | O_NONBLOCK)
-            lseek(file.descriptor, -2048, SEEK_END)
-            return String(decoding: try file.read(upTo: 4096), as: UTF8.self)
+            String(decoding: try File.regular(settings.logFile).read(last: 2048), as: UTF8.self)
         }
         return tail?.split(separator: "\n").reversed().lazy.compactMap { line in
             (line.firstRange(of: "FATAL: ") ?? line.firstRange(of: "PANIC: ")).map {
@@ -115,8 +113,9 @@ struct LocalServer {
 
     private func owns(_ process: ProcessStatus) -> Bool {
         var (own, other) = (stat(), stat())
+        // The user could make the directory a link to that of another user's server.
         return ["postgres", "postmaster"].contains(process.name) && !process.hasExited
-            && stat(directory.path, &own) == 0
+            && user.owns("/proc/\(process.id)") && stat(directory.path, &own) == 0
             && stat("/proc/\(process.id)/cwd", &other) == 0 && (own.st_dev, own.st_ino) == (other.st_dev, other.st_ino)
     }
 
@@ -297,8 +296,7 @@ struct LocalServer {
         let lines = directory.text(of: "postmaster.pid")?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
         try user.acting {
             if lines.count > 4, case let lock = "\(lines[4])/.s.PGSQL.\(lines[3]).lock",
-                File.isRegular(lock),
-                (try? File.readText(lock, limit: 4096))?.hasPrefix("\(lines[0])\n\(lines[1])\n") == true
+                user.text(of: lock)?.hasPrefix("\(lines[0])\n\(lines[1])\n") == true
             {
                 unlink(lock)
             }

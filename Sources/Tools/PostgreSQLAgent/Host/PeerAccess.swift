@@ -38,7 +38,7 @@ struct PeerAccess {
     /// Admits exactly these addresses. If any of the administrator's rules insists on TLS, so do these.
     static func admit(_ addresses: [String], in file: String, hasTLS: Bool, as user: DatabaseUser) throws -> Bool {
         try user.acting {
-            let old = try File.readText(file).split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+            let old = try user.readText(file).split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
             let others = old.filter { !$0.hasSuffix(marker) }
             let needsTLS =
                 hasTLS

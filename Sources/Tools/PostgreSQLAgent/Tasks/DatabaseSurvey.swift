@@ -257,6 +257,8 @@ extension LocalServer {
     /// The systemd service in which the server runs, which may also be the cluster's or that of a login.
     private var service: String? {
         let groups = postmaster.flatMap { try? File.readText("/proc/\($0.id)/cgroup") } ?? ""
+        // Below its own service manager, the user could give a group the name of any of the system's units.
+        guard !groups.contains("/user@") else { return nil }
         return groups.split { "/\n".contains($0) }.last { $0.hasSuffix(".service") }.map(String.init)
     }
 
@@ -269,6 +271,6 @@ extension LocalServer {
             let process = postmaster.flatMap({ ProcessStatus($0.id) })
         else { return unit }
         let line = "systemctl show --value -p MainPID \"$1\" 2>/dev/null | grep -qxE '\(process.id)|\(process.parent)'"
-        return !service.hasPrefix("user@") && runShellLine(line, service) ? service : nil
+        return runShellLine(line, service) ? service : nil
     }
 }

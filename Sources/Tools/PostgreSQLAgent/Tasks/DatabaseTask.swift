@@ -106,6 +106,10 @@ package enum DatabaseTask: String {
         if let (release, name) = settings.debianInstance,
             Installation.debianRelease(of: settings.binDirectory) == release
         {
+            // It runs as root, and gives these to the user, who owns the directories above them.
+            for path in [directory.path, parentDirectory(of: settings.configFile), settings.logFile] {
+                try requireNoRedirection(of: path)
+            }
             process = Subprocess(
                 "/usr/bin/pg_createcluster",
                 [
@@ -120,6 +124,15 @@ package enum DatabaseTask: String {
         guard result.termination == .exited(0) else {
             throw databaseFailure(
                 "cannot create the database: \(String(decoding: result.output.suffix(400), as: UTF8.self))")
+        }
+    }
+
+    /// Checks as much of a path as exists.
+    private static func requireNoRedirection(of path: String) throws {
+        do { _ = try PinnedPath.lookUp(path) } catch let failure as SystemCallFailure
+            where failure.code == ENOENT && linkTarget(path) == nil
+        {
+            try requireNoRedirection(of: parentDirectory(of: path))
         }
     }
 

@@ -39,9 +39,13 @@ struct HTTPDaemon {
                     .requestEnded(on: lockstep_http_socket(connection))
             },
             { handler, connection, _, event in
-                guard let handler, event == .CONNECTION_NOTIFY_CLOSED else { return }
-                Unmanaged<RequestHandler>.fromOpaque(handler).takeUnretainedValue()
-                    .connectionEnded(on: lockstep_http_socket(connection))
+                guard let handler else { return }
+                let receiver = Unmanaged<RequestHandler>.fromOpaque(handler).takeUnretainedValue()
+                if event == .CONNECTION_NOTIFY_CLOSED {
+                    receiver.connectionEnded(on: lockstep_http_socket(connection))
+                } else if let session = lockstep_http_tls_session(connection) {
+                    receiver.prepareHandshake(of: OpaquePointer(session))
+                }
             })
         guard let started else {
             throw WebServerError(

@@ -20,12 +20,20 @@ final class RequestHandler: Sendable {
     private static let bodyTooLarge = WebResponse.failure(413, "the request body is larger than \(bodyLimit) bytes")
 
     private let connections: OpenConnections
+    private let renewals: CredentialStore?
     private let answer: @Sendable (WebRequest) -> WebResponse
 
-    init(_ connections: OpenConnections, answer: @escaping @Sendable (WebRequest) -> WebResponse) {
+    init(
+        _ connections: OpenConnections, renewals: CredentialStore? = nil,
+        answer: @escaping @Sendable (WebRequest) -> WebResponse
+    ) {
         self.connections = connections
+        self.renewals = renewals
         self.answer = answer
     }
+
+    /// Gives a new connection the latest certificate.
+    func prepareHandshake(of session: OpaquePointer) { renewals?.apply(to: session) }
 
     /// Handles the next part of a request. The library calls it after the header, for each part of the body, and with no bytes at the end.
     ///

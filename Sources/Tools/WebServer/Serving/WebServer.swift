@@ -22,12 +22,14 @@ package struct WebServer {
     ///
     /// - Parameter answer: called on the thread of the connection. It may block.
     package init(
-        certificate: ServerCertificate, answer: @escaping @Sendable (WebRequest) -> WebResponse
+        certificate: ServerCertificate, renewals: CredentialStore,
+        answer: @escaping @Sendable (WebRequest) -> WebResponse
     ) throws(WebServerError) {
         try Self.loadLibrary()
         // A write to an evicted connection must fail instead of killing the process.
         signal(SIGPIPE, SIG_IGN)
-        https = try HTTPDaemon(certificate: certificate, RequestHandler(connections, answer: answer))
+        https = try HTTPDaemon(
+            certificate: certificate, RequestHandler(connections, renewals: renewals, answer: answer))
         http = try HTTPDaemon(certificate: nil, RequestHandler(connections, answer: Self.redirect))
     }
 

@@ -166,6 +166,23 @@ import Testing
         #expect(named?.id == (owner == 0 ? daemon.id : nil))
     }
 
+    @Test(
+        .enabled(if: geteuid() == 0),
+        arguments: [
+            "ln -s . run; chown -h 65534 run", "install -d -o 65534 run; ln pid run/pid",
+            "install -D -m 666 pid run/pid", "install -D -m 664 -g 65534 pid run/pid",
+            "install -D -o 65534 pid run/pid",
+        ])
+    func pidFileThatAnotherUserControlsNamesNoProcessOfRootWithRoot(script: String) throws {
+        let bench = try Bench()
+        try bench.run(nil, Self.daemon)
+        _ = try bench.process("pid")
+        try bench.run(nil, script)
+        let snapshot = ProcessSnapshot(labels: bench.ledger.labels)
+        #expect(snapshot.process(namedBy: bench.directory + "/pid") != nil)
+        #expect(snapshot.process(namedBy: bench.directory + "/run/pid") == nil)
+    }
+
     @Test func labelIsAValidUnitNameAndIsRecognizedOnlyByItsNode() {
         let (labels, other) = (ProcessLabels(node: "n1", root: nil), ProcessLabels(node: "n1", root: "/other"))
         for resource in ["web-1:0", "a.service", "größe", String(repeating: "ä", count: 300)] {

@@ -30,6 +30,26 @@ import Testing
         }
     }
 
+    @Test func fileThatHasChangedSinceTheComparisonIsNotEmptied() throws {
+        try withDirectory { top in
+            try File.write([1], to: top + "/a")
+            let file = try #require(RequiredFile.all(under: [top]).last)
+            try File.write([2], to: top + "/a")
+            #expect(throws: (any Error).self) { try file.install([], under: top, backups: top + "/old") }
+            #expect(try File.read(top + "/a") == [2])
+        }
+    }
+
+    @Test(.enabled(if: geteuid() == 0)) func usersLinkRevealsNoFilesOrLogsWithRoot() throws {
+        try withDirectory { top in
+            try File.write(Array("confidential".utf8), to: top + "/a")
+            try #require(symlink(top, top + "/conf") == 0 && lchown(top + "/conf", 65534, 0) == 0)
+            #expect(RequiredFile.all(under: [top + "/conf", top + "/conf/a"]).isEmpty)
+            #expect(RequiredFile.refusal(of: top + "/conf")?.contains("namei") == true)
+            #expect(ApplicationOutput.file(top + "/conf/a").recent().map { $0.text.contains("namei") } == [true])
+        }
+    }
+
     @Test func outputCannotControlTheTerminal() {
         #expect(printable("\u{1b}[31merror\u{1b}[0m\u{7}\u{9b}") == "error  ")
     }

@@ -28,6 +28,13 @@ import Testing
         try File.write(Array(text.utf8), to: directory.absolute(name))
     }
 
+    @Test func pipeInPlaceOfAConfigurationFileDoesNotBlock() throws {
+        let pipe = directory.absolute("postgresql.auto.conf")
+        try #require(mkfifo(pipe, 0o600) == 0)
+        #expect(throws: (any Error).self) { try self.directory.configure(["port": "1"]) }
+        #expect(throws: (any Error).self) { try PeerAccess.admit([], in: pipe, hasTLS: false, as: self.server.user) }
+    }
+
     @Test func placeholdersTakeNumbersButAreNoTimelines() throws {
         try write("pg_wal/00000009.history", "1\t0/10\tx\n\n7\t0/20\tx\n")
         try directory.timelines.fillGaps(in: [9, 11, 13])
