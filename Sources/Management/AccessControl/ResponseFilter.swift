@@ -69,7 +69,7 @@ extension StatusAccess {
         }
         status.findings = status.findings.filter { !hides($0.key) }.mapValues { findings in
             // The summary of a file would confirm a guess at its content.
-            findings.filter { $0.kind != .file && showsOutput(of: $0.subject) }
+            findings.filter { $0.kind == .webCertificate || $0.kind != .file && showsOutput(of: $0.subject) }
         }
         status.retries = status.retries.filter { showsHistory(of: $0.key) }
         status.outages = status.outages.filter { showsHistory(of: $0.key) }

@@ -229,9 +229,9 @@ import XMLTree
                     ? control.union([.configuration, .executor, .scheduler])
                     : expected.union(isIdleWriter ? [.configuration] : [])))
         #expect(answers.contains("marker-") == isRoot && !answers.contains("marker-stashed"))
-        let before = cluster[2].document.section(.resources)
+        let before = cluster.nodes[0].disk?.section(.resources)
         cluster.run(.milliseconds(50))
-        #expect((cluster[2].document.section(.resources) != before) == (isRoot || user == "administrator"))
+        #expect((cluster.nodes[0].disk?.section(.resources) != before) == (isRoot || user == "administrator"))
     }
 
     // MARK: - Remote nodes
