@@ -278,6 +278,7 @@ bench: build ## compare failover, messaging, tools and the scheduler with Pacema
 	@Benchmarks/outages/run
 	@Benchmarks/devices/run
 	@Benchmarks/keepalived/run
+	@Benchmarks/costs/run
 	@Benchmarks/patroni/run
 	@Benchmarks/week/run --events 40
 	@Benchmarks/witness/run

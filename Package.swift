@@ -366,8 +366,8 @@ let package = Package(
                         "JSONText", "KronosnetTransport", "LibknetTransport", "LocalAPI", "LocalIPC", "LocalServices",
                         "Messaging", "NetworkAddresses", "PacemakerIPC", "PacemakerServices", "RemoteExecution",
                         "RemoteTransport", "Replication", "ResourceManager", "ResourceProcesses", "ResourceWatching",
-                        "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "WitnessAccess",
-                        "WitnessProtocol", "XMLTree", argumentParser, deque,
+                        "Scheduler", "SystemAccess", "TLSSessions", "Totem", "TransitionGraph", "URLTransfers",
+                        "WitnessAccess", "WitnessProtocol", "XMLTree", argumentParser, deque,
                     ]),
                 tests(
                     "NodeRuntime",
@@ -516,7 +516,14 @@ let package = Package(
                     ]),
                 library(
                     "WebConsole",
-                    ["AccessControl", "Accounts", "Agents", "APIMessages", "Applications", "CIB", "CIBReading", "CLinux", "ClusterClient", "ClusterCommands", "ClusterConfiguration", "ClusterSession", "ClusterSetup", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "EventLoop", "Explanation", "Incidents", "JSONText", "LocalIPC", "NetworkAddresses", "NetworkConditions", "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules", "PostgreSQLSetup", "Scheduler", "SystemAccess", "TLSSessions", "ToolReports", "WebServer", "XMLTree"]),
+                    [
+                        "AccessControl", "Accounts", "Agents", "APIMessages", "Applications", "CIB", "CIBReading",
+                        "CLinux", "ClusterClient", "ClusterCommands", "ClusterConfiguration", "ClusterSession",
+                        "ClusterSetup", "ClusterTypes", "CommandLineSupport", "ConfigurationLanguage", "EventLoop",
+                        "Explanation", "Incidents", "JSONText", "LocalIPC", "NetworkAddresses", "NetworkConditions",
+                        "PasswordChecking", "PostgreSQLAgent", "PostgreSQLRules", "PostgreSQLSetup", "Scheduler",
+                        "SystemAccess", "TLSSessions", "ToolReports", "WebServer", "XMLTree",
+                    ]),
                 library(
                     "Notifying",
                     [

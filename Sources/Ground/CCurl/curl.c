@@ -9,6 +9,14 @@ LATE_SONAMES("libcurl.so.4", "libcurl-gnutls.so.4")
     F(soname(), CURL *, curl_easy_init, (void), ()) \
     F(soname(), CURLcode, curl_easy_perform, (CURL *handle), (handle)) \
     F(soname(), void, curl_easy_cleanup, (CURL *handle), (handle)) \
+    F(soname(), CURLM *, curl_multi_init, (void), ()) \
+    F(soname(), CURLMcode, curl_multi_cleanup, (CURLM *multi), (multi)) \
+    F(soname(), CURLMcode, curl_multi_add_handle, (CURLM *multi, CURL *handle), (multi, handle)) \
+    F(soname(), CURLMcode, curl_multi_remove_handle, (CURLM *multi, CURL *handle), (multi, handle)) \
+    F(soname(), CURLMcode, curl_multi_perform, (CURLM *multi, int *running), (multi, running)) \
+    F(soname(), CURLMsg *, curl_multi_info_read, (CURLM *multi, int *left), (multi, left)) \
+    F(soname(), CURLMcode, curl_multi_wait, (CURLM *multi, struct curl_waitfd *others, unsigned count, int limit, int *ready), \
+      (multi, others, count, limit, ready)) \
     F(soname(), const char *, curl_easy_strerror, (CURLcode code), (code)) \
     F(soname(), struct curl_slist *, curl_slist_append, (struct curl_slist *list, const char *text), (list, text)) \
     F(soname(), void, curl_slist_free_all, (struct curl_slist *list), (list))

@@ -2,9 +2,6 @@ internal import CCurl
 
 /// One HTTP or HTTPS request. It blocks, so the daemon must leave it to a child process.
 package struct HTTPTransfer: Sendable {
-    /// Whether the proxy variables of the environment, such as `https_proxy`, apply.
-    package var usesProxy = true
-    package var verifiesCertificate = true
     /// A PEM file with the certificate authorities to trust, or `nil` for those of the system.
     package var authorities: String?
     /// The body of a POST request, or `nil` for a GET request.
@@ -23,11 +20,10 @@ package struct HTTPTransfer: Sendable {
     /// Returns the response, whatever its status. A redirect is not followed, and the body is cut off after 1 MiB.
     package func perform() throws(TransferFailure) -> (status: Int, body: [UInt8]) {
         let transfer = try Transfer(url: url, schemes: ["http", "https"], timeout: timeout)
-        transfer.verifyCertificate(verifiesCertificate, authorities: authorities)
+        transfer.verifyCertificate(true, authorities: authorities)
         transfer.set(CURLOPT_USERAGENT, "Lockstep")
         // Otherwise libcurl may wait for "100 Continue", which simple servers never send.
         transfer.set(CURLOPT_HTTPHEADER, headers + ["Expect:"])
-        if !usesProxy { transfer.set(CURLOPT_PROXY, "") }
         if let body {
             transfer.set(CURLOPT_POST, 1)
             transfer.set(CURLOPT_POSTFIELDSIZE, body.count)

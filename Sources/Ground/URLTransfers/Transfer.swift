@@ -3,8 +3,6 @@ internal import CCurl
 /// The reason why a transfer did not complete, such as a refused connection or an invalid certificate.
 package struct TransferFailure: Error, Sendable, CustomStringConvertible {
     package let description: String
-    /// Whether libcurl is not installed, in which case the failure says nothing about the server.
-    package var isLibraryMissing = false
 }
 
 /// One use of a libcurl handle. It owns the memory that the handle points to.
@@ -12,7 +10,8 @@ final class Transfer {
     /// How much of a response is kept, in bytes.
     static let responseLimit = 1 << 20
 
-    private let handle: UnsafeMutableRawPointer
+    let handle: UnsafeMutableRawPointer
+    private let explanation: UnsafeMutablePointer<CChar>
     private var lists: [UnsafeMutablePointer<curl_slist>?] = []
     private var unsent: ArraySlice<UInt8> = []
     private var received: [UInt8] = []
@@ -25,13 +24,12 @@ final class Transfer {
             let expected = schemes.map { "\($0)://" }.joined(separator: " or ")
             throw TransferFailure(description: "the URL must begin with \(expected)")
         }
-        if let reason = lockstep_load_curl() {
-            throw TransferFailure(
-                description: "libcurl (package libcurl4) is not installed: \(String(cString: reason))",
-                isLibraryMissing: true)
-        }
+        try Self.loadLibrary()
         guard let handle = curl_easy_init() else { throw TransferFailure(description: "could not initialize libcurl") }
         self.handle = handle
+        explanation = .allocate(capacity: Int(CURL_ERROR_SIZE))
+        explanation.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
+        note(lockstep_curl_set_pointer(handle, CURLOPT_ERRORBUFFER, explanation))
         set(CURLOPT_URL, url)
         set(CURLOPT_NOSIGNAL, 1)
         // To libcurl, 0 means no limit.
@@ -47,6 +45,12 @@ final class Transfer {
     deinit {
         curl_easy_cleanup(handle)
         for list in lists { curl_slist_free_all(list) }
+        explanation.deallocate()
+    }
+
+    static func loadLibrary() throws(TransferFailure) {
+        guard let reason = lockstep_load_curl() else { return }
+        throw TransferFailure(description: "libcurl (package libcurl4) is not installed: \(String(cString: reason))")
     }
 
     func set(_ option: CURLoption, _ value: Int) { note(lockstep_curl_set_number(handle, option, value)) }
@@ -65,18 +69,19 @@ final class Transfer {
         set(CURLOPT_SSL_VERIFYPEER, verifies ? 1 : 0)
         set(CURLOPT_SSL_VERIFYHOST, verifies ? 2 : 0)
         if let authorities { set(CURLOPT_CAINFO, authorities) }
+        // Older versions would parse all the system's certificates for nothing.
+        for option in [CURLOPT_CAINFO, CURLOPT_CAPATH] where !verifies {
+            _ = lockstep_curl_set_pointer(handle, option, nil)
+        }
     }
 
     func perform(sending bytes: [UInt8]) throws(TransferFailure) -> (status: Int, body: [UInt8]) {
         unsent = bytes[...]
-        let explanation = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
-        explanation.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
-        note(lockstep_curl_set_pointer(handle, CURLOPT_ERRORBUFFER, explanation))
-        defer {
-            _ = lockstep_curl_set_pointer(handle, CURLOPT_ERRORBUFFER, nil)
-            explanation.deallocate()
-        }
-        let result = setupResult == CURLE_OK ? curl_easy_perform(handle) : setupResult
+        return try response(after: setupResult == CURLE_OK ? curl_easy_perform(handle) : setupResult)
+    }
+
+    /// Returns what the server has answered in a transfer that has ended with `result`.
+    func response(after result: CURLcode) throws(TransferFailure) -> (status: Int, body: [UInt8]) {
         guard result == CURLE_OK || (result == CURLE_WRITE_ERROR && received.count == Self.responseLimit) else {
             let text = explanation.pointee == 0 ? curl_easy_strerror(result) : UnsafePointer(explanation)
             throw TransferFailure(description: text.map { String(cString: $0) } ?? "error \(result.rawValue)")

@@ -2,6 +2,7 @@ internal import Agents
 internal import CLinux
 internal import EventLoop
 internal import Glibc
+internal import Synchronization
 internal import SystemAccess
 
 /// One execution of an agent, including its timeout and its output.
@@ -170,9 +171,10 @@ final class AgentProcess {
     private func answer(_ ending: AgentOutcome.Ending, leaving next: State) {
         output.drain()
         errorOutput.drain()
-        let outcome = AgentOutcome(
+        var outcome = AgentOutcome(
             ending, output: output.text, errorOutput: errorOutput.text,
             isTruncated: output.isTruncated || errorOutput.isTruncated)
+        outcome.program = job.program.withLock { $0 }
         settle(next)
         completion(outcome)
     }

@@ -1,4 +1,5 @@
 package import Agents
+internal import ClusterTypes
 internal import EventLoop
 internal import Glibc
 internal import Synchronization
@@ -12,6 +13,8 @@ package typealias AgentPreparation = @Sendable (inout AgentInvocation) -> AgentO
 /// A request to start a process, which can be cancelled from another thread.
 final class SpawnJob: Sendable {
     let invocation: AgentInvocation
+    /// The file that `perform` has executed.
+    let program = Mutex<ProgramVersion?>(nil)
     private let prepare: AgentPreparation?
     private let journal: ActionJournal?
     private let isCancelled = Atomic(false)
@@ -28,7 +31,8 @@ final class SpawnJob: Sendable {
     func perform() -> Result<SpawnedProcess, SpawnFailure> {
         var invocation = invocation
         if let failure = prepare?(&invocation) { return .failure(SpawnFailure(failure)) }
-        guard let path = invocation.executables.first(where: { access($0, F_OK) == 0 }) else {
+        var file = stat()
+        guard let path = invocation.executables.first(where: { stat($0, &file) == 0 }) else {
             return .failure(SpawnFailure(.missing(invocation.executables.last ?? "")))
         }
         // Do not start a job that was cancelled while the file system was hung.
@@ -37,6 +41,8 @@ final class SpawnJob: Sendable {
         if case .success(let child) = result, isCancelled.load(ordering: .sequentiallyConsistent) {
             kill(-child.process, SIGKILL)
         }
+        let changed = WallTime(seconds: Int64(file.st_ctim.tv_sec), nanoseconds: Int32(file.st_ctim.tv_nsec))
+        program.withLock { $0 = ProgramVersion(path: path, changed: changed) }
         return result
     }
 }

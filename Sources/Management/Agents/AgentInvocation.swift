@@ -64,6 +64,8 @@ package struct AgentInvocation: Sendable, Equatable {
     package var resourceAction: ResourceAction?
     /// What to ask of systemd instead of running a program. Only `timeout` and `resourceAction` apply to it.
     package var unitOperation: UnitOperation?
+    /// What to ask of the check worker instead of running a program. Only `timeout` applies to it.
+    package var urlCheck: URLCheck?
     /// Whether this is a start, stop or monitor of `ocf:lockstep:VirtualIP`, which the daemon may carry out itself.
     package var isBuiltInAddress = false
     /// What this run means for the processes of a resource, or `nil` if it is not an OCF or LSB agent's operation.

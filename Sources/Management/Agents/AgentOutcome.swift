@@ -38,6 +38,8 @@ package struct AgentOutcome: Sendable, Equatable {
     package var activity: OutsideActivity?
     /// When a running service was last started, by anyone, if the monitor can tell.
     package var activeSince: Instant?
+    /// The file that was executed, or `nil` if none was.
+    package var program: ProgramVersion?
 
     package init(_ ending: Ending, output: String = "", errorOutput: String = "", isTruncated: Bool = false) {
         self.ending = ending
@@ -83,4 +85,30 @@ package struct AgentOutcome: Sendable, Equatable {
         else { return line }
         return words[3]
     }
+}
+
+/// Shortens a line, and removes the control characters with which it could take over a terminal.
+package func printable(_ line: String) -> String {
+    var (result, isInSequence) = (String.UnicodeScalarView(), false)
+    for scalar in line.unicodeScalars.prefix(400) {
+        if scalar == "\u{1b}" || isInSequence {
+            // A color sequence ends with a letter.
+            isInSequence = !scalar.properties.isAlphabetic
+        } else {
+            result.append(scalar.properties.generalCategory == .control ? " " : scalar)
+        }
+    }
+    return String(result)
+}
+
+/// Identifies the content of an agent's file, so that its metadata can be read again after an upgrade.
+package struct ProgramVersion: Sendable, Equatable {
+    package let path: String
+    /// The time of the last change to the file or its attributes, which a package manager cannot set.
+    private let changed: WallTime
+
+    package init(path: String, changed: WallTime) { (self.path, self.changed) = (path, changed) }
+
+    /// Returns whether this is another version of the same file.
+    package func replaces(_ other: ProgramVersion?) -> Bool { path == other?.path && self != other }
 }

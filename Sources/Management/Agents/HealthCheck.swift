@@ -5,10 +5,9 @@ internal import ClusterTypes
 /// - Source: docs/how-to/applications.md, "Health checks".
 package struct HealthCheck: Sendable, Equatable {
     package enum Target: Sendable, Equatable {
-        /// An HTTP or HTTPS URL, which must answer with a status from 200 to 399.
+        /// An HTTP or HTTPS URL that must answer with a status from 200 to 399, or a `tcp://` URL whose port must accept
+        /// a connection.
         case url(String)
-        /// A port that must accept a connection.
-        case tcp(host: String, port: UInt16)
         /// A shell command that must exit with status 0.
         case command(String)
 
@@ -29,7 +28,8 @@ package struct HealthCheck: Sendable, Equatable {
                 guard text.hasPrefix("tcp://"), let colon = place.lastIndex(of: ":"), colon > place.startIndex,
                     let port = UInt16(place[colon...].dropFirst()), port > 0
                 else { return nil }
-                self = .tcp(host: place[..<colon].filter { $0 != "[" && $0 != "]" }, port: port)
+                let host = place[..<colon].filter { $0 != "[" && $0 != "]" }
+                self = .url("tcp://\(host.contains(":") ? "[\(host)]" : host):\(port)")
             }
         }
     }
@@ -64,4 +64,36 @@ package struct HealthCheck: Sendable, Equatable {
 
     /// The longest time that the program which runs the check may need to see it pass `rise` times.
     package var programTimeout: Duration { (timeout + .seconds(1)) * rise + .seconds(10) }
+}
+
+/// The attempts that make up one run of a health check.
+package struct CheckSeries: Sendable, Equatable {
+    private let rise: Int?
+    private var passes = 0
+
+    /// - Parameter rise: For a start, how many attempts in a row must pass. A failure is then retried during the first
+    ///   second. For a monitor, which makes one attempt, it is `nil`.
+    package init(rise: Int?) { self.rise = rise }
+
+    /// Returns the pause before the next attempt, or `nil` if the one that has just ended decides the run.
+    package mutating func pause(afterPassing hasPassed: Bool, elapsed: Duration) -> Duration? {
+        guard let rise else { return nil }
+        guard hasPassed else { return passes == 0 && elapsed < .seconds(1) ? .milliseconds(50) : nil }
+        passes += 1
+        return passes < rise ? .seconds(1) : nil
+    }
+}
+
+/// A run of a health check that has a URL, for the daemon's check worker.
+package struct URLCheck: Sendable, Equatable {
+    package let url: String
+    /// The limit for one attempt.
+    package let timeout: Duration
+    /// The time until the next run, or zero for a start.
+    package let interval: Duration
+    package var series: CheckSeries
+
+    package init(url: String, timeout: Duration, interval: Duration, series: CheckSeries) {
+        (self.url, self.timeout, self.interval, self.series) = (url, timeout, interval, series)
+    }
 }

@@ -23,6 +23,14 @@ package struct Secret: Sendable, Equatable, CustomStringConvertible {
     /// Names the secret for log messages. It never includes the value.
     package var description: String { "the secret \(parameter) of \(resource)" }
 
+    /// Returns the deletions that need no longer be remembered, which are all but the latest 100. A node that has missed one
+    /// of those brings back a secret that nothing uses.
+    package static func obsoleteDeletions(among secrets: some Sequence<Secret>) -> [Secret] {
+        secrets.filter { $0.value == nil }.sorted {
+            ($0.changed, $0.resource, $0.parameter) < ($1.changed, $1.resource, $1.parameter)
+        }.dropLast(100)
+    }
+
     /// Returns what to store in place of a secret that was changed at `present`, or `nil` to keep that.
     ///
     /// - Parameter isCopy: Whether this secret comes from a disk, and loses against a newer one. Otherwise, it always

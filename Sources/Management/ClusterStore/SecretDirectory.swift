@@ -70,6 +70,10 @@ package struct SecretDirectory: Sendable {
         }
         let time = timespec(tv_sec: Int(changed.seconds), tv_nsec: Int(changed.nanoseconds))
         for name in [file, file + ".sign"] { utimensat(AT_FDCWD, name, [time, time], 0) }
+        for old in secret.value == nil ? Secret.obsoleteDeletions(among: all()) : [] {
+            unlink(self.file(old) + ".sign")
+            rmdir("\(path)/\(old.resource)")
+        }
     }
 
     private func file(_ secret: Secret) -> String { "\(path)/\(secret.resource)/\(secret.parameter)" }

@@ -95,8 +95,12 @@ struct HealthChecks: Sendable {
         let result = Self.result(of: outcome)
         ignored[resource] = nil
         if case .unavailable(let reason) = result {
+            // What runs the check has been killed. Dependent resources must not start because of that.
+            if case .signaled = outcome.ending, isStart, now - current.began < current.check.startup {
+                return continueStart(current, of: request, problem: reason, at: now)
+            }
             ignored[resource] = "it cannot be run (\(reason))"
-            return .finish(current.verdict, current.outcome)
+            return conclude(current, failure: counts[resource]?.failure)
         }
         let problem: String? = if case .failed(let reason) = result { reason } else { nil }
         if problem == nil { passed = current.check.target }
@@ -107,7 +111,15 @@ struct HealthChecks: Sendable {
 
     private mutating func runCheck(_ current: Continuation, of request: OperationRequest) -> Step {
         let check = current.check
-        let patience = request.operation == "start" ? [String(check.rise)] : []
+        let rise = request.operation == "start" ? check.rise : nil
+        if case .url(let url) = HealthCheck.Target(check.target) {
+            var invocation = AgentInvocation(executables: [], timeout: check.programTimeout)
+            invocation.urlCheck = URLCheck(
+                url: url, timeout: check.timeout, interval: request.interval, series: CheckSeries(rise: rise))
+            continuations[request.resource] = current
+            return .run(invocation)
+        }
+        let patience = rise.map { [String($0)] } ?? []
         guard
             let invocation = settings.invocation(
                 ofCommand: ["__health", String(check.timeout.milliseconds)] + patience, input: check.target,
@@ -158,7 +170,11 @@ struct HealthChecks: Sendable {
         count.record(
             problem, of: current.check, interval: request.interval, activeSince: current.outcome.activeSince, at: now)
         counts[request.resource] = count
-        guard let failure = count.failure else { return .finish(current.verdict, current.outcome) }
+        return conclude(current, failure: count.failure)
+    }
+
+    private func conclude(_ current: Continuation, failure: String?) -> Step {
+        guard let failure else { return .finish(current.verdict, current.outcome) }
         let code: ResultCode =
             current.verdict.code.withoutDegradation == .runningPromoted ? .failedPromoted : .genericError
         return .finish(OutcomeTranslation(.done, code, "the health check failed: \(failure)"), current.outcome)

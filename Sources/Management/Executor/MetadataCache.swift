@@ -10,6 +10,8 @@ struct MetadataCache: Sendable {
     }
 
     private var entries: [AgentReference: Entry] = [:]
+    /// The files from which the entries were read.
+    private var programs: [AgentReference: ProgramVersion] = [:]
     private var held: [AgentReference: [OperationResult]] = [:]
 
     subscript(_ agent: AgentReference) -> AgentMetadata? {
@@ -27,7 +29,16 @@ struct MetadataCache: Sendable {
         }
     }
 
-    mutating func fetchBegan(_ agent: AgentReference) { entries[agent] = .fetching }
+    /// Returns whether a run of an agent shows that its file has changed since its metadata was read.
+    func isOutdated(_ agent: AgentReference, by outcome: AgentOutcome) -> Bool {
+        outcome.program?.replaces(programs[agent]) == true
+    }
+
+    /// Metadata that is known stays in use until it has been read again.
+    mutating func fetchBegan(_ agent: AgentReference) {
+        programs[agent] = nil
+        if self[agent] == nil { entries[agent] = .fetching }
+    }
 
     /// Queues a result if its agent's metadata is still being read. Returns `false` if the result can be reported at
     /// once.
@@ -39,7 +50,8 @@ struct MetadataCache: Sendable {
 
     /// Stores the result of a metadata run and returns the operation results that were waiting for it.
     mutating func store(_ outcome: AgentOutcome, of agent: AgentReference) -> [OperationResult] {
-        entries[agent] = .unavailable
+        programs[agent] = outcome.program
+        if self[agent] == nil { entries[agent] = .unavailable }
         if outcome.ending == .exited(0), let metadata = try? AgentMetadata(parsing: outcome.output) {
             entries[agent] = .known(metadata)
         }

@@ -286,7 +286,8 @@ package struct OperationExecutor: Sendable {
         case .operation(let resource):
             guard var queue = resources[resource], let index = queue.index(of: run) else { return [] }
             let operation = queue.operations[index]
-            var effects: [Effect] = []
+            let isUpgraded = metadata.isOutdated(operation.request.agent, by: outcome)
+            var effects = isUpgraded ? fetchMetadata(operation.request, again: true) : []
             if operation.isCancelled {
                 queue.remove(index)
             } else if let times = operation.running {
@@ -301,7 +302,7 @@ package struct OperationExecutor: Sendable {
                 case .finish(let final, let reported): (verdict, outcome) = (final, reported)
                 case .run(let invocation):
                     purposes[run] = .operation(resource: resource)
-                    return [.run(run, invocation)]
+                    return effects + [.run(run, invocation)]
                 }
                 if passed != inventory[resource]?.passedCheck {
                     effects += updateInventory(resource) { $0.passedCheck = passed }
@@ -400,8 +401,8 @@ package struct OperationExecutor: Sendable {
 
     // MARK: - Metadata and digests
 
-    private mutating func fetchMetadata(_ request: OperationRequest) -> [Effect] {
-        guard !settings.servesIPCClients, metadata.isWanted(for: request),
+    private mutating func fetchMetadata(_ request: OperationRequest, again: Bool = false) -> [Effect] {
+        guard !settings.servesIPCClients, again || metadata.isWanted(for: request),
             let invocation = OperationInvocation(settings: settings).metadata(of: request.agent)
         else { return [] }
         metadata.fetchBegan(request.agent)

@@ -219,7 +219,9 @@ package struct Fencer: Sendable {
         let isMetadata = metadata.store(outcome, of: run)
         let context = context(now, wallTime)
         if isMetadata { return runner.prepareWaitingTasks(context, &runIDs) }
-        return evidence.agentFinished(run, outcome, context) ?? runner.agentFinished(run, outcome, context, &runIDs)
+        let effects =
+            evidence.agentFinished(run, outcome, context) ?? runner.agentFinished(run, outcome, context, &runIDs)
+        return effects + (metadata.noteUpgrade(in: outcome) ? fetchMetadata() : [])
     }
 
     /// Clears the fencing history of one node, or of all nodes if `target` is `nil`.
@@ -236,11 +238,8 @@ package struct Fencer: Sendable {
     /// Requests any agent metadata that is not cached yet.
     private mutating func fetchMetadata() -> [Effect] {
         var effects: [Effect] = []
-        for device in configuration.devices where metadata.isUnknown(device.agent) {
-            guard let call = FenceAgentCall(settings: settings).metadata(device.agent) else {
-                metadata.giveUp(device.agent)
-                continue
-            }
+        for device in configuration.devices where metadata.isWanted(device.agent) {
+            guard let call = FenceAgentCall(settings: settings).metadata(device.agent) else { continue }
             let run = runIDs.next()
             metadata.fetchBegan(device.agent, run)
             effects.append(.run(run, call))

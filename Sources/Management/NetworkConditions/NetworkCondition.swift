@@ -56,6 +56,13 @@ package struct NetworkCondition: Sendable, Equatable {
         self.links = links
     }
 
+    /// Describes all that `separation` depends on.
+    package var topology: String {
+        let outages = faults.filter(\.isOutage).map { "\($0.nodes) \($0.peers) \($0.links)" }
+        return (reportingNodes.map { "\($0)=\(resourceCounts[$0] ?? 0)" } + links.map { "\($0)" } + outages).joined(
+            separator: " ")
+    }
+
     /// Returns the members that would lose contact with each other if some nodes stopped or a link failed everywhere,
     /// or `nil` if there are none.
     package func separation(of members: [String], without stopped: [String] = [], link: Int? = nil) -> Separation? {

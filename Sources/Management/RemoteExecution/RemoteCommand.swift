@@ -39,6 +39,11 @@ struct RemoteCommand {
                 ]))
     }
 
+    /// Returns the command that makes the remote daemon forget a resource.
+    func unregister(_ resource: String) -> XMLElement {
+        command("lrmd_rsc_unregister", resource: XMLElement("lrmd_rsc", ["lrmd_rsc_id": resource]))
+    }
+
     /// Returns the command that runs an operation once. Recurrence is handled on this node.
     ///
     /// - Parameter label: Client data that is returned with the result.

@@ -310,6 +310,15 @@ package struct RemoteConnection: Sendable {
         return effects + [.arm(.execution(run), after: request.timeout + Self.answerGrace)]
     }
 
+    /// Unregisters the resources that are no longer needed, unless an operation is running.
+    package mutating func forgetResources(unless isNeeded: (String) -> Bool) -> [Effect] {
+        guard executions.isEmpty else { return [] }
+        return registered.keys.filter { !isNeeded($0) }.sorted().map { resource in
+            registered[resource] = nil
+            return send(.registration) { $0.unregister(resource) }
+        }
+    }
+
     private func run(labeled label: String) -> AgentRunID? {
         guard case .open(let client) = phase, label.hasPrefix(client + ".") else { return nil }
         return UInt64(label.dropFirst(client.count + 1)).map { AgentRunID($0) }

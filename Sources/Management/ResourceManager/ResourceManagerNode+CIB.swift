@@ -99,6 +99,8 @@ extension ResourceManagerNode {
     // MARK: - Configuration
 
     private mutating func configurationChanged(to version: CIBVersion) {
+        // Those that this change deletes have yet to be stopped.
+        perform(remotes.forgetDeletedResources(configuration.dependencies, in: cluster))
         loadConfiguration()
         let root = document.root
         publish(

@@ -13,6 +13,8 @@ package final class ResourceContainment {
     /// Takes the outcome and session of an agent that has ended, and later passes on the outcome to report.
     package typealias Conclusion = (AgentOutcome, Int32?, @escaping (AgentOutcome) -> Void) -> Void
 
+    private static let failedLimit = 10_000
+
     private let ledger: ProcessLedger
     private let groups: ControlGroups
     private let scanner: ProcessScanner
@@ -65,6 +67,8 @@ package final class ResourceContainment {
             isRunning = [.ok, .runningPromoted].contains(ResultCode(rawValue: status).withoutDegradation)
         }
         if isRunning { failed.remove(resource) } else { failed.insert(resource) }
+        // Resources that were only probed here are never stopped. Forgetting one only gives its leftovers more time to exit.
+        if failed.count > Self.failedLimit { failed = [resource] }
         return isRunning
     }
 

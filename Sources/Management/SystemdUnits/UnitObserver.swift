@@ -11,11 +11,15 @@ package final class UnitObserver {
         case outdated
     }
 
+    private static let changeTime = "StateChangeTimestampMonotonic"
+
     private let bus: SystemdBus
     private let report: (Event) -> Void
     private var histories: [String: UnitHistory] = [:]
     /// The followed names by the object path of their unit. Aliases share a path.
     private var names: [String: Set<String>] = [:]
+    /// When each unit had last changed its state, according to the last time that all its properties were read.
+    private var changeTimes: [String: BusValue] = [:]
     private var subscription: SystemdBus.Ticket?
 
     package init(bus: SystemdBus, report: @escaping (Event) -> Void) {
@@ -35,24 +39,45 @@ package final class UnitObserver {
         if subscription == nil { subscription = bus.observe { [weak self] in self?.handle($0) } }
         return bus.call(.properties(ofUnit: unit), until: deadline) { [weak self] reply in
             guard let self else { return }
-            var state = UnitState()
+            var (state, properties) = (UnitState(), [String: BusValue]())
             switch reply {
-            case .success(let values): state.update(values.first?.dictionary ?? [:])
+            case .success(let values): properties = values.first?.dictionary ?? [:]
             case .failure(.refused(name: "UnknownObject", _)), .failure(.refused(name: "InvalidArgs", _)): break
             case .failure(let failure): return completion(.failure(failure))
             }
+            state.update(properties)
             var history = histories[unit] ?? UnitHistory()
             if history.state.id != state.id {
                 forget(unit)
                 names[BusMethod.path(ofUnit: state.id), default: []].insert(unit)
             }
             history.record(state, isNext: false, at: .now())
-            histories[unit] = history
+            (histories[unit], changeTimes[unit]) = (history, properties[Self.changeTime])
             completion(.success(history))
         }
     }
 
+    /// Asks systemd whether a unit has been active ever since it was read. That relies on no signal, and takes a fraction of
+    /// the work of `read`.
+    ///
+    /// - Parameter completion: Receives the unit's history if so, and otherwise `nil`.
+    /// - Returns: `nil`, without asking, if the unit is not known to be active.
+    func confirmActive(_ unit: String, until deadline: Instant, completion: @escaping (UnitHistory?) -> Void)
+        -> SystemdBus.Ticket?
+    {
+        guard histories[unit]?.state.isUp == true, let known = changeTimes[unit] else { return nil }
+        // systemd does not note the time of a change that happens while it reloads. It answers in order.
+        var isActive = false
+        bus.call(.property("ActiveState", of: "Unit", ofUnit: unit), until: deadline) {
+            isActive = (try? $0.get()) == [.string("active")]
+        }
+        return bus.call(.property(Self.changeTime, of: "Unit", ofUnit: unit), until: deadline) { [weak self] in
+            completion(isActive && (try? $0.get()) == [known] ? self?.histories[unit] : nil)
+        }
+    }
+
     package func forget(_ unit: String) {
+        changeTimes[unit] = nil
         guard let history = histories.removeValue(forKey: unit) else { return }
         let path = BusMethod.path(ofUnit: history.state.id)
         names[path]?.remove(unit)

@@ -49,7 +49,14 @@ package final class UnitRunner<Key: Hashable> {
             return finishLater(key, UnitProcedure.outcome(of: operation.kind, withoutUnit: reason))
         }
         if operation.kind == .start, usesDropIns { DropIn(of: operation.unit).set(.managed) }
-        if let request = procedure.firstRequest { call(request, for: key) } else { advance(key) }
+        if let request = procedure.firstRequest { return call(request, for: key) }
+        if operation.kind == .monitor {
+            runs[key]?.call = units.confirmActive(operation.unit, until: .now() + min(timeout / 2, .seconds(2))) {
+                [unowned self] in
+                if let unit = $0, unit.state.isUp { takeStep(key, unit) } else { advance(key) }
+            }
+        }
+        if runs[key]?.call == nil { advance(key) }
     }
 
     /// Stops waiting for a run, if there is one with this key. A job that systemd has accepted continues.
@@ -82,17 +89,21 @@ package final class UnitRunner<Key: Hashable> {
         runs[key]?.call = units.read(run.operation.unit, until: deadline(of: run)) { [unowned self] in
             switch $0 {
             case .failure(let failure): finish(key, failure)
-            case .success(let unit):
-                switch runs[key]?.procedure.next(unit, at: .now()) {
-                case nil: break
-                case .finish(let outcome): finish(key, outcome)
-                case .call(let request): call(request, for: key)
-                case .wait:
-                    let pause = Duration.milliseconds(Instant.now() - run.began < .seconds(10) ? 250 : 1000)
-                    runs[key]?.isWaiting = true
-                    runs[key]?.timer = loop.schedule(after: pause) { [weak self] in self?.advance(key) }
-                }
+            case .success(let unit): takeStep(key, unit)
             }
+        }
+    }
+
+    private func takeStep(_ key: Key, _ unit: UnitHistory) {
+        guard let run = runs[key] else { return }
+        switch runs[key]?.procedure.next(unit, at: .now()) {
+        case nil: break
+        case .finish(let outcome): finish(key, outcome)
+        case .call(let request): call(request, for: key)
+        case .wait:
+            let pause = Duration.milliseconds(Instant.now() - run.began < .seconds(10) ? 250 : 1000)
+            runs[key]?.isWaiting = true
+            runs[key]?.timer = loop.schedule(after: pause) { [weak self] in self?.advance(key) }
         }
     }
 

@@ -210,26 +210,26 @@ package final class KronosnetTransport: PacketTransport {
     /// Receives and processes one batch of datagrams. Returns whether more may be waiting.
     private func readOnce(from socket: DatagramSocket) -> Bool {
         let now = Instant.now()
-        var deadline: Instant?
+        var timersMoved = false
         let isMore = arrivals.receive(from: socket) { group in
-            if let due = process(group, at: socket, now) { deadline = min(deadline ?? due, due) }
+            if process(group, at: socket, now) { timersMoved = true }
         }
-        if let deadline { scheduleWakeUp(at: deadline) }
+        if timersMoved { scheduleWakeUp() }
         return isMore
     }
 
     /// Decrypts and processes a batch of datagrams from one sender.
     ///
-    /// - Returns: the time at which the next timer for that sender's links is due, or `nil` if that time is unchanged.
-    private func process(_ group: ReceiveBuffers.Group, at socket: DatagramSocket, _ now: Instant) -> Instant? {
+    /// - Returns: whether a timer of that sender's links may have moved.
+    private func process(_ group: ReceiveBuffers.Group, at socket: DatagramSocket, _ now: Instant) -> Bool {
         let source = Endpoint(group.source)
         if settings.blocksUnlistedAddresses {
             guard listedAddresses.contains(source.host) else {
                 complain("Packet rejected from \(source): the address is not in the nodelist", .warning, now)
-                return nil
+                return false
             }
         }
-        var deadline: Instant?
+        var timersMoved = false
         // Time only the first packet of a batch, because reading the clock twice costs a tenth of the processing time.
         var isTimed = keyring.active != nil
         group.forEach { datagram in
@@ -241,14 +241,12 @@ package final class KronosnetTransport: PacketTransport {
                 reportUndecryptablePacket(source, now)
                 return
             }
-            if let due = engine.receive(
+            let due = engine.receive(
                 packet, datagram: datagram, from: source, at: socket.endpoint, now: now, into: &effects)
-            {
-                deadline = min(deadline ?? due, due)
-            }
+            if due != nil { timersMoved = true }
             if !effects.isEmpty { perform() }
         }
-        return deadline
+        return timersMoved
     }
 
     private func reportUndecryptablePacket(_ source: Endpoint, _ now: Instant) {
@@ -304,12 +302,15 @@ package final class KronosnetTransport: PacketTransport {
 
     // MARK: Time
 
-    func scheduleWakeUp() { if receiver.isOpen { scheduleWakeUp(at: engine.deadline(now: .now())) } }
-
-    private func scheduleWakeUp(at deadline: Instant) {
+    /// Sets the timer to the protocol's next deadline. It is postponed too: otherwise, every ping that is answered
+    /// would still cost a wakeup for its timeout.
+    func scheduleWakeUp() {
+        guard receiver.isOpen else { return }
+        let now = Instant.now()
+        let deadline = engine.deadline(now: now)
         if let wake {
-            // Keep an earlier timer: waking up early is harmless.
-            if wake.deadline <= deadline { return }
+            // A timer that is due stays, so that a stream of packets cannot keep it from firing.
+            if wake.deadline == deadline || wake.deadline <= now { return }
             loop.cancel(wake.timer)
         }
         wake = (loop.schedule(at: deadline) { [unowned self] in wakeUp() }, deadline)

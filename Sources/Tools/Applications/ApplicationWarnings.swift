@@ -82,6 +82,7 @@ package func applicationRisks(_ activity: NodeStatus, programName: String) -> [S
 /// leftover processes and ignored health checks.
 package func applicationWarnings(_ activity: NodeStatus, programName: String) -> [String] {
     var lines = Array(applicationRisks(activity, programName: programName).prefix(5))
+    lines += activity.findings(.largeFiles).prefix(5).map { "\($0.node) \($0.detail)" }
     for (node, link, resources) in grouped(activity.findings(.linkDown)) {
         let named = resources.count > 3 ? resources.prefix(2) + ["\(resources.count - 2) more addresses"] : resources
         lines.append(

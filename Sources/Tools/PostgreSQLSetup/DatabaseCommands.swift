@@ -76,11 +76,6 @@ private func showStatus(_ session: Session, _ arguments: Arguments) throws {
         console.print(console.styled("\(database.id) (\(database.policy.mode))", .bold))
         for line in database.lines + database.advice.receiverLines { console.printLines("  " + line, hanging: 4) }
         for problem in database.problems(programName: session.programName) { console.printLines(problem, hanging: 2) }
-        for node in database.nodes where !node.details.formerDirectories.isEmpty {
-            console.printLines(
-                "\(node.name) keeps former data until you delete it: \(node.details.formerDirectories.joined(separator: " "))",
-                hanging: 2)
-        }
     }
 }
 

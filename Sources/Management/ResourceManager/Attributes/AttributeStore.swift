@@ -59,6 +59,8 @@ struct AttributeStore: Sendable {
         var values: [AttributeOwner: Value] = [:]
     }
 
+    private static let deletedLimit = 100
+
     private var attributes: [String: Attribute] = [:]
     /// The attributes that the members have sent in their `Hello` messages since the last membership change. This
     /// dictionary replaces `attributes` once every member's message has arrived.
@@ -134,6 +136,14 @@ struct AttributeStore: Sendable {
         }
         waiting.insert(change.name)
         return .after(attribute.policy.delay)
+    }
+
+    /// Forgets the attributes that have no value on any node, once there are many. Until then, queries list their names, and
+    /// a new value gets the old settings, as with Pacemaker.
+    mutating func forgetDeleted(unless isInCIB: (String) -> Bool) {
+        let deleted = attributes.filter { $1.values.values.allSatisfy { $0 == .removed } && !waiting.contains($0) }.keys
+        guard deleted.count > Self.deletedLimit else { return }
+        for name in deleted where !isInCIB(name) { attributes[name] = nil }
     }
 
     /// Ends an attribute's dampening delay, so that its value can be written to the CIB.

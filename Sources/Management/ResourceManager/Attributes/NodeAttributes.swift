@@ -76,6 +76,9 @@ struct NodeAttributes: Sendable {
         let (name, document) = (order.change.name, cluster.document)
         guard let node = order.owner(in: document) else { return [] }
         let recorded = (document.transientAttribute(name, of: node), Self.isInCIB(name, document))
+        if order.change.isRemoval, order.change.part != .refresh {
+            store.forgetDeleted { $0 == name || Self.isInCIB($0, document) }
+        }
         switch store.apply(order.change, node: node, recorded: recorded) {
         case .never: return []
         case .now: return [.emit(.cancel(.attribute(name)))] + write(in: cluster)

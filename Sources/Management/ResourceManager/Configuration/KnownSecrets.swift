@@ -33,7 +33,9 @@ struct KnownSecrets: Sendable {
             stored[key] = newer
             return true
         }
-        if changes > 0 { update() }
+        guard changes > 0 else { return }
+        for old in Secret.obsoleteDeletions(among: stored.values) { stored[[old.resource, old.parameter]] = nil }
+        update()
     }
 
     private mutating func update() {

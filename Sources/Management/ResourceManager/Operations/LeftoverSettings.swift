@@ -10,6 +10,11 @@ struct LeftoverSettings: Sendable {
     private var deleted: [String: String] = [:]
 
     mutating func configurationChanged(in cluster: ClusterView) {
+        // One that was deleted earlier has been stopped since, unless it still has a history.
+        deleted = deleted.filter { id, _ in
+            cluster.document.histories(of: cluster.settings.node)?.children.contains { $0.id.map(baseName) == id }
+                ?? true
+        }
         deleted.merge(configured) { $1 }
         configured = cluster.values(ofMetaAttribute: "leftover-processes")
         guard !deleted.isEmpty else { return }

@@ -60,6 +60,21 @@ struct RemoteNodes: Sendable {
         parameters[node.stateID]?[resource] = nil
     }
 
+    /// Frees what is kept about deleted resources that are not running, here and on the remote nodes.
+    mutating func forgetDeletedResources(_ dependencies: ResourceDependencies, in cluster: ClusterView)
+        -> [ComponentEffect]
+    {
+        Set(nodes.keys).union(parameters.keys).sorted().flatMap { name in
+            func isNeeded(_ resource: String) -> Bool {
+                dependencies.knows(resource) || cluster.document.history(of: resource, on: NodeStateID(name)) != nil
+            }
+            parameters[name] = parameters[name]?.filter { isNeeded($0.key) }
+            return (nodes[name]?.connection.forgetResources(unless: isNeeded) ?? []).flatMap {
+                handle($0, of: name, monitors: [], in: cluster)
+            }
+        }
+    }
+
     /// Closes a connection that another member has replaced. Its operations are not recorded.
     mutating func drop(_ name: String, inFlight: InFlightActions, in cluster: ClusterView) -> [ComponentEffect] {
         let closing = nodes[name]?.connection.abandon() ?? []

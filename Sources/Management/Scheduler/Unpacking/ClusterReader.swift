@@ -14,4 +14,6 @@ struct ClusterReader: DecidingPhase {
     var state: ClusterState
     var placement = Placement()
     var shared: SharedPhaseState
+    /// The resources that have, or once had, each `historyID`.
+    var resourcesByHistoryID: [String: [ResourceIndex]] = [:]
 }

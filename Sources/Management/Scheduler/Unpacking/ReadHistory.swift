@@ -132,6 +132,7 @@ extension ClusterReader {
         }
         if let found, state.resources[found].id != id, state.resources[found].historyID != id {
             state.resources[found].historyID = id
+            resourcesByHistoryID[id, default: []].append(found)
         }
         return found
     }

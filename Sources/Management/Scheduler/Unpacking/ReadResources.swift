@@ -135,7 +135,7 @@ extension ClusterReader {
     /// Returns the resource that has this ID in the configuration or, failing that, in the status section.
     func findResource(_ id: String) -> ResourceIndex? {
         if let index = state.resourceByID[id] { return index }
-        return state.resources.indices.first { state.resources[$0].historyID == id }
+        return resourcesByHistoryID[id]?.filter { state.resources[$0].historyID == id }.min()
     }
 
     // MARK: - One resource

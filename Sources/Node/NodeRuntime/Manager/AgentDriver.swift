@@ -78,6 +78,7 @@ final class AgentDriver {
         [unowned self] in
         finish($0, $1)
     }
+    private lazy var checks = CheckWorker<AgentRun>(loop: loop, log: log, completion: callbacks.finished)
     private var revealed: [AgentRun: RevealedValues] = [:]
     private var addressOperations: [AgentRun: AddressOperation] = [:]
     /// The secrets that are already in use, but could not be written to disk and are waiting for a retry. The key is
@@ -109,8 +110,11 @@ final class AgentDriver {
         case .run(let run, let invocation):
             guard !ending.hasBegun else { return }
             if invocation.isBuiltInAddress { return virtualAddresses.run(run, invocation) }
+            if let check = invocation.urlCheck { return checks.run(run, check, timeout: invocation.timeout) }
             containment.prepare(invocation) { [unowned self] in start(run, $0, conclude: $1) }
-        case .terminate(let run): runner.terminate(run)
+        case .terminate(let run):
+            runner.terminate(run)
+            checks.terminate(run)
         case .note(let note): journal?.note(note)
         case .storeSecret(let secret, let isCopy, let request):
             secrets.stage(secret, isCopy: isCopy)
@@ -124,6 +128,7 @@ final class AgentDriver {
         case .killAll:
             runner.killAll()
             virtualAddresses.abandonAll()
+            checks.close()
             containment.close()
         }
     }

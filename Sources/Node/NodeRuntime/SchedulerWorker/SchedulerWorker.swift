@@ -89,7 +89,7 @@ final class SchedulerWorker {
     private func receive(_ frame: WorkerFrame) {
         guard let job = current, frame.number == job.id.rawValue else { return }
         switch frame.kind {
-        case .compute: lose("it sent a request instead of a reply")
+        case .compute, .check, .checked, .interrupted: lose("it sent a request instead of a reply")
         case .failed:
             // The worker may have failed to apply the diff, so the next request sends the whole CIB.
             copy = WorkerCIBCopy()

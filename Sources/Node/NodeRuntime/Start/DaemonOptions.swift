@@ -13,6 +13,8 @@ package struct DaemonOptions: Sendable, Equatable {
         case schedulerWorker
         /// Wait for the daemon to exit, and tell the other nodes. Only the daemon itself uses this mode.
         case exitNotifier
+        /// Run health checks. Only the daemon itself uses this mode.
+        case checkWorker
     }
 
     package var mode = Mode.run
@@ -41,8 +43,10 @@ package struct DaemonOptions: Sendable, Equatable {
             worker = WorkerFiles(arguments: arguments.dropFirst())
             return
         }
-        if arguments == [Self.exitNotifierArgument] {
-            mode = .exitNotifier
+        if let helper = [[Self.exitNotifierArgument]: Mode.exitNotifier, [Self.checkWorkerArgument]: .checkWorker][
+            arguments]
+        {
+            mode = helper
             return
         }
         do {
@@ -66,6 +70,8 @@ package struct DaemonOptions: Sendable, Equatable {
     package static let schedulerWorkerArgument = "scheduler-worker"
     /// The argument that makes the program an exit notifier.
     static let exitNotifierArgument = "exit-notifier"
+    /// The argument that makes the program a check worker.
+    static let checkWorkerArgument = "check-worker"
 }
 
 /// The options and the help of `lockstepd`. The manual page and the reference are generated from this help.

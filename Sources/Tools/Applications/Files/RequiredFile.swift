@@ -1,5 +1,6 @@
 internal import APIMessages
 internal import Accounts
+internal import Agents
 internal import ClusterConfiguration
 internal import ClusterSession
 internal import CommandLineSupport

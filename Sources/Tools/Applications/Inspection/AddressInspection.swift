@@ -3,6 +3,7 @@ internal import AddressOwnership
 internal import CIBReading
 internal import ClusterConfiguration
 internal import ClusterSession
+internal import Glibc
 internal import NetworkAddresses
 
 /// Finds out whether this node could take an address, and who has it now.
@@ -76,7 +77,11 @@ struct AddressInspection {
         guard let other = try? HostAddress.all(of: address, port: 9, isNumber: true).first else { return false }
         // The attempt makes the kernel ask for the address, which a host answers even behind its own firewall.
         _ = systemCommand("ip", ["neighbor", "flush", "to", address])
-        _ = other.connectionProblem(timeout: .milliseconds(500))
+        if let socket = try? other.connect() {
+            var request = pollfd(fd: socket, events: Int16(POLLOUT), revents: 0)
+            poll(&request, 1, 500)
+            close(socket)
+        }
         let neighbor = systemCommand("ip", ["neighbor", "show", "to", address, "nud", "reachable"])
         return neighbor?.status == 0 && neighbor?.lines.isEmpty == false
     }

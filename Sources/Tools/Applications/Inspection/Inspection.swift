@@ -138,9 +138,9 @@ final class Inspection {
         case .unit(let name):
             // The readiness check reports that.
             guard isUnderSystemd else { break }
-            let unit = try UnitInspection(name)
+            let unit = try UnitInspection(name, node.units)
             obstacles = unit.obstacle(hasCheck: application.check != nil).map { [$0] } ?? []
-            let required = try unit.requirements { catalog.resource(ofUnit: $0) != nil }
+            let required = try unit.requirements(node.units) { catalog.resource(ofUnit: $0) != nil }
             found = dependencies(of: application, requiring: required.managed, startedBy: unit.starters)
             let hasDatabase = catalog.primitives.contains { AgentReference(of: $0.element) == .postgreSQL }
             let others = required.others.filter { !hasDatabase || !$0.name.hasPrefix("postgresql") }

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Agents
 internal import CIBReading
 internal import SystemAccess
 internal import XMLTree

@@ -5,21 +5,14 @@ internal import SystemAccess
 ///
 /// - Source: systemd.unit(5), systemd.service(5) and systemd.exec(5).
 struct UnitInspection {
-    private static let starterProperties = ["TriggeredBy", "RequiredBy", "WantedBy", "BoundBy", "UpheldBy"]
-    private static let dependencyProperties = ["Requires", "BindsTo", "Requisite", "Wants", "Upholds", "PartOf"]
-    private static let otherProperties = [
-        "Id", "Type", "RemainAfterExit", "PIDFile", "FragmentPath", "User", "StateDirectory", "ReadWritePaths",
-        "WorkingDirectory", "ExecStart", "Environment",
-    ]
     /// How many units are read to find indirect dependencies.
     private static let dependencyLimit = 10
 
     let name: String
     private let values: [String: String]
 
-    init(_ name: String) throws(InspectionFailure) {
-        let names = Self.starterProperties + Self.dependencyProperties + Self.otherProperties
-        guard let values = properties(names.joined(separator: ","), ofUnit: name) else {
+    init(_ name: String, _ units: UnitSettings) throws(InspectionFailure) {
+        guard let values = units[name] else {
             throw InspectionFailure(command: "systemctl show \(name)", cause: nil)
         }
         (self.name, self.values) = (name, values)
@@ -44,7 +37,7 @@ struct UnitInspection {
     // MARK: - Dependencies
 
     /// The units that start this one. Targets are left out, because they are what enabling a unit attaches it to.
-    var starters: [String] { words(Self.starterProperties).filter { !$0.hasSuffix(".target") } }
+    var starters: [String] { words(UnitSettings.starters).filter { !$0.hasSuffix(".target") } }
 
     /// Returns whether a unit is active, or will be after a boot. In doubt, it may.
     static func mayRun(_ unit: String) -> Bool {
@@ -53,16 +46,16 @@ struct UnitInspection {
     }
 
     /// Returns the cluster's units that this one depends on, and the other services that it does.
-    func requirements(isManaged: (_ unit: String) -> Bool) throws(InspectionFailure) -> (
+    func requirements(_ units: UnitSettings, isManaged: (_ unit: String) -> Bool) throws(InspectionFailure) -> (
         managed: [String], others: [UnitInspection]
     ) {
         var (managed, read, seen, next) = ([String](), [self], Set([name]), 0)
         while next < read.count {
-            for other in read[next].words(Self.dependencyProperties) where seen.insert(other).inserted {
+            for other in read[next].words(UnitSettings.dependencies) where seen.insert(other).inserted {
                 if isManaged(other) {
                     managed.append(other)
                 } else if other.hasSuffix(".service"), !isSystemUnit(other),
-                    read.count < Self.dependencyLimit, case let unit = try UnitInspection(other),
+                    read.count < Self.dependencyLimit, case let unit = try UnitInspection(other, units),
                     unit.values["FragmentPath"] != nil
                 {
                     read.append(unit)

@@ -40,7 +40,7 @@ struct NodeLog {
             printable)
     }
 
-    private func output(of primitive: ConfiguredPrimitive, instance: String, _ node: NodeView) -> ApplicationOutput? {
+    func output(of primitive: ConfiguredPrimitive, instance: String, _ node: NodeView) -> ApplicationOutput? {
         guard let agent = AgentReference(of: primitive.element), agent.hasApplicationOutput else { return nil }
         let parameters = node.parameters(of: primitive)
         if agent == .podman || agent == .container { return .container(parameters["name"] ?? instance) }
@@ -50,20 +50,6 @@ struct NodeLog {
         if session.root == nil, fileExists("/run/systemd/journal/stdout") { return .identifier("lockstep-" + instance) }
         return .file(NodeDirectory(root: session.root).agentState + "/Process-\(instance).log")
     }
-}
-
-/// Shortens a line, and removes the control characters with which it could take over a terminal.
-func printable(_ line: String) -> String {
-    var (result, isInSequence) = (String.UnicodeScalarView(), false)
-    for scalar in line.unicodeScalars.prefix(400) {
-        if scalar == "\u{1b}" || isInSequence {
-            // A color sequence ends with a letter.
-            isInSequence = !scalar.properties.isAlphabetic
-        } else {
-            result.append(scalar.properties.generalCategory == .control ? " " : scalar)
-        }
-    }
-    return String(result)
 }
 
 private struct AgentLogLine {

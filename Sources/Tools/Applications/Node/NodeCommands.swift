@@ -15,9 +15,8 @@ package let hiddenNodeCommands = [
     taskCommand, healthCommand, virtualIPCommand, postgreSQLAgentCommand, agentFileCommand,
 ]
 
-/// `__task KIND ARGUMENT…`: carries out a `NodeTask`.
-private let taskCommand = Command("__task", "Carry out a task for the daemon", takesRawWords: true) {
-    session, arguments in
+/// `__task KIND ARGUMENT…`: carries out a `NodeTask`. The arguments come from a client, so none is taken for an option.
+private let taskCommand = Command("__task", "Carry out a task for the daemon") { session, arguments in
     do {
         let input = try File.input("-").readAll()
         let task = NodeTask(
@@ -27,7 +26,7 @@ private let taskCommand = Command("__task", "Carry out a task for the daemon", t
     } catch {
         throw failing(session, (error as? CommandFailure)?.message ?? "\(error)")
     }
-}
+}.runningProgram(at: 0)
 
 /// Prints the reason for a failure in the form that the daemon reads from agents, and returns the exit to throw.
 func failing(_ session: Session, _ reason: String) -> ProgramExit {
@@ -92,16 +91,18 @@ package func findProgram(_ name: String) -> String? {
 
 /// Runs a system program, and returns its exit status with its output and errors. Returns `nil` if it is not installed
 /// or does not finish.
-package func systemCommand(_ name: String, _ arguments: [String], limit: Duration = .seconds(20)) -> (
+package func systemCommand(
+    _ name: String, _ arguments: [String], limit: Duration = .seconds(20), keepsEmptyLines: Bool = false
+) -> (
     status: Int32, lines: [String]
 )? {
     let environment = ["PATH=" + AgentInvocation.standardPath, "LC_ALL=C.UTF-8"]
     guard let path = findProgram(name),
         let result = runProgram(path, arguments, environment: environment, limit: limit, includesStandardError: true)
     else { return nil }
-    return (
-        result.status, String(decoding: result.text, as: UTF8.self).split(whereSeparator: \.isNewline).map(String.init)
-    )
+    let lines = String(decoding: result.text, as: UTF8.self).split(
+        omittingEmptySubsequences: !keepsEmptyLines, whereSeparator: \.isNewline)
+    return (result.status, lines.map(String.init))
 }
 
 /// `__virtual-ip ACTION`: carries out an action of `ocf:lockstep:VirtualIP` for a caller other than the daemon.

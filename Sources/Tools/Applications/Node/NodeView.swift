@@ -16,6 +16,7 @@ struct NodeView {
     let active: Set<String>
     /// The names in this node's history by primitive. Those of a globally unique clone have an instance number.
     let instances: [String: [String]]
+    let units = UnitSettings()
 
     /// - Parameter proposal: A `configuration` element to treat as if it were in effect.
     init(_ session: Session, proposal: XMLElement? = nil) throws(CommandFailure) {

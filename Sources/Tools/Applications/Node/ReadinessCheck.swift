@@ -43,14 +43,17 @@ struct ReadinessCheck {
 
     /// Returns the findings about the primitives that the cluster manages. This thread cannot write to files afterwards.
     func findings() -> [NodeFinding] {
-        guard !node.reader.isInMaintenance(node: node.name) else { return [] }
+        let large = GrowingFiles(session: session, node: node).findings(primitives)
+        guard !node.reader.isInMaintenance(node: node.name) else { return large }
         let managed = primitives.filter { $0.isManaged && $0.ancestors.last?.name != "bundle" }
         let checked = managed.filter { Self.choice(of: $0) != false }
         var budget = Self.programLimit
+        let units = checked.compactMap { AgentReference(of: $0.element) }.filter { $0.standard == .systemd }
+        if isUnderSystemd { node.units.read(units.prefix(budget).map(\.unitName)) }
         // Evaluating the constraints of every resource would cost more than the checks.
         var all = checked.map { ($0, findings(about: $0, budget: &budget)) }.filter { !$1.isEmpty && mayRunHere($0) }
             .flatMap(\.1)
-        all += leftovers(of: managed)
+        all += large + leftovers(of: managed)
         if case let applications = checked.filter({ $0.meta[DataPolicy.attribute] != nil }), !applications.isEmpty {
             all += Inspection(session, node).problems(of: applications, budget: &budget)
         }
@@ -218,8 +221,7 @@ struct ReadinessCheck {
 
     private func problem(ofUnit unit: String) -> String? {
         guard isUnderSystemd else { return "systemd is not running" }
-        let names = "LoadState,ExecStart,User,DynamicUser,RootDirectory,RootImage,BindPaths,BindReadOnlyPaths"
-        guard let values = properties(names, ofUnit: unit) else { return nil }
+        guard let values = node.units[unit] else { return nil }
         guard values["LoadState"] == "loaded" else { return unitIsMissing(unit) }
         if values["DynamicUser"] != "yes", let problem = problem(ofUser: values["User"]) { return problem }
         // As in `{ path=/usr/bin/app ; argv[]=/usr/bin/app --port 80 ; ignore_errors=no ; … }`.

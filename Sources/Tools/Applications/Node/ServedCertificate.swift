@@ -1,4 +1,5 @@
 package import APIMessages
+internal import Agents
 internal import ClusterConfiguration
 package import ClusterSession
 internal import ClusterTypes

@@ -10,11 +10,43 @@ func systemctl(_ words: [String]) throws(CommandFailure) {
 
 /// Returns the properties of a unit that are not empty, or `nil` if systemd does not answer or rejects the name.
 func properties(_ names: String, ofUnit unit: String) -> [String: String]? {
-    guard let shown = systemCommand("systemctl", ["show", "--property=" + names, "--", unit]), shown.status == 0 else {
-        return nil
+    properties(names, ofUnits: [unit]).map { $0.first ?? [:] }
+}
+
+private func properties(_ names: String, ofUnits units: [String]) -> [[String: String]]? {
+    guard let shown = systemCommand("systemctl", ["show", "--property=" + names, "--"] + units, keepsEmptyLines: true),
+        shown.status == 0
+    else { return nil }
+    return shown.lines.split(separator: "").map { lines in
+        let pairs = lines.map { $0.split(separator: "=", maxSplits: 1) }.filter { $0.count == 2 }
+        return Dictionary(pairs.map { (String($0[0]), String($0[1])) }) { first, _ in first }
     }
-    let pairs = shown.lines.map { $0.split(separator: "=", maxSplits: 1) }.filter { $0.count == 2 }
-    return Dictionary(pairs.map { (String($0[0]), String($0[1])) }) { first, _ in first }
+}
+
+/// The settings of units for one check. Starting `systemctl` for each unit would cost more than all monitors together.
+final class UnitSettings {
+    static let starters = ["TriggeredBy", "RequiredBy", "WantedBy", "BoundBy", "UpheldBy"]
+    static let dependencies = ["Requires", "BindsTo", "Requisite", "Wants", "Upholds", "PartOf"]
+    private static let others = [
+        "Id", "LoadState", "Type", "RemainAfterExit", "PIDFile", "FragmentPath", "User", "DynamicUser",
+        "StateDirectory",
+        "ReadWritePaths", "WorkingDirectory", "ExecStart", "Environment", "RootDirectory", "RootImage", "BindPaths",
+        "BindReadOnlyPaths",
+    ]
+    private static let names = (starters + dependencies + others).joined(separator: ",")
+
+    private var known: [String: [String: String]] = [:]
+
+    func read(_ units: [String]) {
+        guard !units.isEmpty else { return }
+        for values in properties(Self.names, ofUnits: units) ?? [] { known[values["Id"] ?? ""] = values }
+    }
+
+    /// The settings that are not empty, or `nil` if systemd does not answer or rejects the name.
+    subscript(unit: String) -> [String: String]? {
+        if known[unit] == nil { known[unit] = properties(Self.names, ofUnit: unit) }
+        return known[unit]
+    }
 }
 
 /// Returns the active services that systemd would stop together with a unit.

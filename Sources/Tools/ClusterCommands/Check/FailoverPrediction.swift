@@ -1,6 +1,7 @@
 package import APIMessages
 internal import Agents
 internal import Applications
+internal import CIBReading
 package import ClusterConfiguration
 internal import ClusterSession
 internal import ClusterTypes
@@ -144,6 +145,24 @@ struct FailureSimulation {
             return (places.count { $0.promoted.contains(node) }, places.count { $0.all.contains(node) }, -id)
         }
         claimants = members.sorted { rank($0) > rank($1) }.filter { activity?.witness?.problems[$0] == nil }
+    }
+
+    /// Describes all that a simulation of a live cluster depends on, apart from corosync.conf.
+    ///
+    /// The time counts only through the rules that test it. When a failure or a shutdown lock expires, the CIB changes.
+    static func inputs(_ present: ClusterSnapshot, _ activity: NodeStatus) -> [String] {
+        let configuration = present.input.cib.child("configuration") ?? XMLElement("configuration")
+        lazy var reader = ConfigurationReader(
+            configuration, clock: CivilClock(now: present.input.now, offset: present.input.utcOffset))
+        var inputs = [present.input.cib.compact(), activity.network?.topology ?? ""]
+        configuration.forEachDescendant {
+            if $0.name == "date_expression" {
+                inputs.append("\(reader.passes(XMLElement("rule", ["id": "date"], children: [$0])))")
+            }
+        }
+        return inputs + (activity.witness?.problems.keys.sorted() ?? [])
+            + activity.findings.flatMap { node, all in all.map { "\(node) \($0.subject) \($0.kind.rawValue)" } }
+            .sorted()
     }
 
     /// Takes into account which nodes could not start which resources.

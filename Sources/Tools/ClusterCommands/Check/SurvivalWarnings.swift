@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import ClusterConfiguration
 internal import ClusterSession
 internal import CommandLineSupport
 internal import Scheduler
@@ -17,7 +18,14 @@ extension Session {
         guard (2...8).contains(count), count * count * present.status.instances.count <= 1000,
             !present.status.summary.options.isInMaintenance
         else { return [] }
-        let settings = try? LocalCorosyncConfiguration(self).settings
+        let file = try? LocalCorosyncConfiguration(self)
+        let inputs = [programName, file?.text ?? ""] + FailureSimulation.inputs(present, activity)
+        return SimulationCache(self).lines(for: inputs) { simulatedWarnings(present, file?.settings, activity) }
+    }
+
+    private func simulatedWarnings(_ present: ClusterSnapshot, _ settings: ClusterSettings?, _ activity: NodeStatus)
+        -> [String]
+    {
         let trial = FailureSimulation(present, settings, activity)
         let groups = ResourceGroups(in: present.input.cib)
         let losses = trial.members.flatMap { node in

@@ -116,8 +116,9 @@ extension ConfigurationDraft {
             try naming(line) { () throws(CommandFailure) in throw failure }
         }
         let statements = file.statements
+        var index = ObjectIndex(self)
         for loaded in LoadedStatement.inOrder(statements) {
-            try naming(loaded.line) { () throws(CommandFailure) in try add(loaded.statement, .replace) }
+            try naming(loaded.line) { () throws(CommandFailure) in try add(loaded.statement, .replace, using: &index) }
         }
         return Set(statements.map { $0.statement.element.objectName ?? $0.statement.element.name })
     }

@@ -85,11 +85,13 @@ extension Session {
             once("\(id): alert agent \(path) does not exist on this node; install it on every node", console.warning)
         }
         for warning in draft.databaseColocationWarnings(programName: programName) { once(warning, console.warning) }
+        let (old, new) = (ResourceTable(draft.base.configuration), ResourceTable(draft.configuration))
+        lazy var users = ParameterUsers(draft.resourceIDs, in: new)
         draft.configuration.child("resources")?.forEachDescendant { element in
             guard ["primitive", "template"].contains(element.name), let id = element.id else { return }
-            let before = draft.base.configuration.child("resources")?.firstDescendant(id: id)
+            let before = old[id]
             guard before != element else { return }
-            let template = element["template"].flatMap(draft.resource)
+            let template = new[element["template"]]
             if isNode, element.name == "primitive", let agent = AgentReference(of: template ?? element) {
                 let found = agents.unitWarnings(of: element, template: template, agent, in: draft, program: programName)
                 for warning in found { once(warning, console.warning) }
@@ -114,7 +116,7 @@ extension Session {
             for warning in metadata.operationWarnings(of: element, id: id, agent) where !earlier.contains(warning) {
                 once(warning, console.warning)
             }
-            for clash in draft.sharedValues(of: element, agent, metadata) { once(clash, console.warning) }
+            for clash in users.sharedValues(of: element, agent, metadata) { once(clash, console.warning) }
         }
         return problems
     }
@@ -163,28 +165,36 @@ extension ConfigurationDraft {
     }
 }
 
-extension ConfigurationDraft {
+/// The primitives that have each value of a parameter.
+private struct ParameterUsers {
+    /// By agent, name and value.
+    private var users: [[String]: [String]] = [:]
+
+    init(_ ids: [String], in table: ResourceTable) {
+        for id in ids {
+            guard let resource = table[id], resource.name == "primitive",
+                let agent = AgentReference(of: table.agentSource(of: resource))
+            else { continue }
+            for pair in resource.values(in: "instance_attributes") {
+                users[[agent.description, pair.name, pair.value], default: []].append(id)
+            }
+        }
+    }
+
     /// Returns a warning for each parameter that must be unique, such as an IP address or mount point, but has the same
     /// value in another resource of the same agent.
-    fileprivate func sharedValues(
+    func sharedValues(
         of element: XMLElement, _ agent: AgentReference, _ metadata: AgentMetadata
     ) -> [String] {
         let unique = Set(metadata.parameters.filter(\.isUnique).map(\.name))
         let own = element.values(in: "instance_attributes").filter { unique.contains($0.name) }
         guard element.name == "primitive", !own.isEmpty else { return [] }
-        var clashes: [String] = []
-        for other in resourceIDs where other != element.id {
-            guard let resource = resource(other), resource.name == "primitive", self.agent(of: resource) == agent else {
-                continue
-            }
-            let values = resource.values(in: "instance_attributes")
-            for value in own where values.contains(where: { $0.name == value.name && $0.value == value.value }) {
-                clashes.append(
-                    "\(element.id ?? "") and \(other) both have \(value.name)=\(value.value), "
-                        + "but \(agent) requires a unique value: stopping one resource would break the other")
+        return own.compactMap { value in
+            users[[agent.description, value.name, value.value]]?.first { $0 != element.id }.map { other in
+                "\(element.id ?? "") and \(other) both have \(value.name)=\(value.value), "
+                    + "but \(agent) requires a unique value: stopping one resource would break the other"
             }
         }
-        return clashes
     }
 }
 

@@ -71,8 +71,9 @@ package struct ConfigurationFile {
         // Existing resources get their old inner IDs first, so that no new resource generates one of those.
         let existing = Set(ConfigurationDraft(draft.base).resourceIDs)
         let isOld = { (loaded: LoadedStatement) in existing.contains(loaded.statement.element.id ?? "") }
+        var index = ObjectIndex(draft)
         for loaded in LoadedStatement.inOrder(statements.filter(isOld) + statements.filter { !isOld($0) }) {
-            add(loaded, inCluster: cluster != nil)
+            add(loaded, inCluster: cluster != nil, &index)
         }
         verify(hasWatchdog: cluster.map { ConfigurationDraft($0).clusterOption("have-watchdog") == "true" } ?? true)
     }
@@ -100,10 +101,10 @@ package struct ConfigurationFile {
     /// problems are only warnings.
     func agentProblems(of draft: ConfigurationDraft, isNode: Bool, _ session: Session) -> [FileProblem] {
         var found: [FileProblem] = []
-        let (old, installed) = (ConfigurationDraft(draft.base), session.agents.catalog.agents)
+        let (old, installed) = (ResourceTable(draft.base.configuration), session.agents.catalog.agents)
         draft.configuration.child("resources")?.forEachDescendant { element in
             guard let id = element.id, let agent = AgentReference(of: element),
-                old.resource(id).flatMap(AgentReference.init(of:)) != agent,
+                old[id].flatMap(AgentReference.init(of:)) != agent,
                 isNode || installed.contains(where: { $0.standard == agent.standard && $0.provider == agent.provider })
             else { return }
             do throws(CommandFailure) { try session.requireAgent(of: element) } catch {
@@ -157,7 +158,7 @@ package struct ConfigurationFile {
         return false
     }
 
-    private mutating func add(_ loaded: LoadedStatement, inCluster: Bool) {
+    private mutating func add(_ loaded: LoadedStatement, inCluster: Bool, _ index: inout ObjectIndex) {
         var statement = loaded.statement
         // The file's comments stay in the file, so that editing one does not change the cluster.
         statement.element.comments = []
@@ -166,9 +167,10 @@ package struct ConfigurationFile {
             // Without a cluster, levels for all nodes would expand to nothing, and their devices would go unchecked.
             if !inCluster, element.name == "fencing-level", element["target"] == "@@" { element["target"] = "all" }
         }
-        do throws(CommandFailure) { try draft.add(statement, .replace) } catch {
+        do throws(CommandFailure) { try draft.add(statement, .replace, using: &index) } catch {
             problems.append(FileProblem(error, line: loaded.line))
             if isResource(statement.element), let id = statement.element.id { addStandIn(id) }
+            index = ObjectIndex(draft)
         }
         problems += draft.notes.map { .warning($0, line: loaded.line) }
         draft.notes = []

@@ -40,7 +40,8 @@ struct FileMerge {
             for index in nodes.children.indices { mergeNode(&nodes.children[index]) }
         }
         configuration.withChild("resources") { resources in
-            resources.editAll { if isResource($0) { mergeResource(&$0) } }
+            let (old, new) = (ResourceTable(live.configuration), ResourceTable(draft.configuration))
+            resources.editAll { if isResource($0) { mergeResource(&$0, old, new) } }
             keepInheritedModes(in: &resources)
         }
         draft.configuration = configuration
@@ -84,8 +85,9 @@ struct FileMerge {
             var present = live.configuration.child(name)?.children.filter(OperationalState.isObject) ?? []
             guard !stated.isEmpty || !present.isEmpty else { continue }
             ignored += stated.map { OperationalState.setting($0).warning }
+            let defined = IDGenerator(draft.configuration)
             present.removeAll { object in
-                let gone = object.constrainedResources.filter { draft.object($0) == nil }
+                let gone = object.constrainedResources.filter { !defined.isUsed($0) }
                 let members = gone.compactMap(live.resource).flatMap(\.primitiveIDs)
                 if members.contains(where: { draft.resource($0) != nil }) { endedMoves.append(object.id ?? "") }
                 return !gone.isEmpty
@@ -126,10 +128,11 @@ struct FileMerge {
         kept += mergeValues(of: &node, from: old) { _, _, _ in true }.map { "\($0) of \(old.nodeName)" }
     }
 
-    private mutating func mergeResource(_ resource: inout XMLElement) {
-        guard let id = resource.id, let old = live.resource(id) else { return }
+    private mutating func mergeResource(_ resource: inout XMLElement, _ before: ResourceTable, _ after: ResourceTable) {
+        guard let id = resource.id, let old = before[id] else { return }
         let parameters = "instance_attributes"
-        let isSameAgent = draft.agent(of: resource) == live.agent(of: old)
+        let agent = AgentReference(of: before.agentSource(of: old))
+        let isSameAgent = AgentReference(of: after.agentSource(of: resource)) == agent
         let secrets = old.plainValues.filter { isSameAgent && $0.pair["value"] == Secret.placeholder }
             .compactMap { $0.pair["name"] }
         for (set, pair) in resource.plainValues where set.name == parameters && pair["value"] != Secret.placeholder {
@@ -147,7 +150,7 @@ struct FileMerge {
         let isMeasured = resource.hasAutomaticDelay && old.hasAutomaticDelay
         if isMeasured { resource.removePlainValues { name, _ in delay.contains(name) } }
         // This agent writes the size of its virtual machine.
-        let writesUtilization = live.agent(of: old)?.type == "VirtualDomain"
+        let writesUtilization = agent?.type == "VirtualDomain"
         let omitted = mergeValues(of: &resource, from: old) { name, set, _ in
             set == parameters && secrets.contains(name) || isMeasured && delay.contains(name)
                 || set == "utilization" && writesUtilization
@@ -234,8 +237,11 @@ extension ConfigurationDraft {
     /// The IDs of the primitives that are fence devices.
     var fenceDevices: [String] {
         var ids: [String] = []
+        let table = ResourceTable(configuration)
         configuration.child("resources")?.forEachDescendant { element in
-            if element.name == "primitive", agent(of: element)?.standard == .stonith { ids.append(element.id ?? "") }
+            if element.name == "primitive", table.agentSource(of: element)["class"] == "stonith" {
+                ids.append(element.id ?? "")
+            }
         }
         return ids
     }

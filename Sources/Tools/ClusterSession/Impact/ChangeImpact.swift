@@ -1,4 +1,5 @@
 internal import Agents
+internal import CommandLineSupport
 package import Scheduler
 internal import XMLTree
 
@@ -57,10 +58,10 @@ package struct ChangeImpact: Equatable {
             phrases.append(last + " as soon as a fence device is configured or stonith-enabled is set to false")
         }
         // The change may also cancel a start or move that is already pending.
-        let kept = Set(coming)
+        let (kept, disrupted) = (Set(coming), Set(coming.filter { $0.verb != nil }.map(\.resource)))
         let ended = planned.filter { effect in
             !isBlockedByFencing && effect.changesNode && !kept.contains(effect)
-                && !coming.contains { $0.verb != nil && $0.resource == effect.resource }
+                && !disrupted.contains(effect.resource)
         }
         affected.formUnion((disturbed + ended).map(\.resource))
         phrases += Self.phrases(ended.map(\.withoutOrigin), groups) { effect, names in
@@ -101,13 +102,11 @@ package struct ChangeImpact: Equatable {
     ) -> [String] {
         var kinds: [PlannedEffect] = []
         var resources: [PlannedEffect: [String]] = [:]
-        for effect in effects {
+        for effect in effects.uniqued {
             var kind = effect
             kind.resource = ""
             if resources[kind] == nil { kinds.append(kind) }
-            if resources[kind]?.contains(effect.resource) != true {
-                resources[kind, default: []].append(effect.resource)
-            }
+            resources[kind, default: []].append(effect.resource)
         }
         return kinds.map { kind in phrase(kind, groups.sentence(resources[kind] ?? [])) }
     }

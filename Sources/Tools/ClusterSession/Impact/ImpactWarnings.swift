@@ -133,7 +133,7 @@ extension Session {
     private func runningResourcesRemoved(in old: CIBDocument, notIn new: CIBDocument) throws(CommandFailure) -> [String]
     {
         let kept = Set(ConfigurationDraft(new).resourceIDs)
-        let lost = ConfigurationDraft(old).resourceIDs.filter { !kept.contains($0) }
+        let lost = Set(ConfigurationDraft(old).resourceIDs).subtracting(kept)
         guard !lost.isEmpty else { return [] }
         return try status(of: old).instances.filter { $0.isPartlyActive && lost.contains($0.configuredID) }
             .map(\.name).uniqued

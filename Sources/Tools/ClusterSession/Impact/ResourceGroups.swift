@@ -5,28 +5,32 @@ package import XMLTree
 package struct ResourceGroups {
     /// The members of each group that has more than one.
     private var members: [String: [String]] = [:]
+    /// The group of each of those members.
+    private var groups: [String: String] = [:]
 
     package init() {}
 
     package init(in cib: XMLElement) {
         cib.child("configuration")?.child("resources")?.forEachDescendant { element in
             let primitives = element.name == "group" ? element.children("primitive").compactMap(\.id) : []
-            if primitives.count > 1, let id = element.id { members[id] = primitives }
+            guard primitives.count > 1, let id = element.id else { return }
+            members[id] = primitives
+            for primitive in primitives { groups[primitive] = id }
         }
     }
 
     /// Returns the resource names, with each complete group replaced by the group's name.
     package func names(_ resources: [String]) -> [String] {
-        var names = resources
-        for (group, members) in members.sorted(by: { $0.key < $1.key }) where Set(members).isSubset(of: names) {
-            let place = names.firstIndex { members.contains($0) } ?? 0
-            names.removeAll { members.contains($0) }
-            names.insert(group, at: min(place, names.count))
+        let (all, named) = (Set(resources), Set(resources.compactMap { groups[$0] }))
+        let complete = named.filter { members[$0]?.allSatisfy(all.contains) == true }
+        var pending = complete
+        return resources.compactMap { resource in
+            guard let group = groups[resource], complete.contains(group) else { return resource }
+            return pending.remove(group)
         }
-        return names
     }
 
-    package func isMember(_ resource: String, of name: String) -> Bool { members[name]?.contains(resource) ?? false }
+    package func isMember(_ resource: String, of name: String) -> Bool { groups[resource] == name }
 
     /// Returns the shortened names as a phrase, abbreviating lists of more than six.
     package func sentence(_ resources: [String]) -> String {

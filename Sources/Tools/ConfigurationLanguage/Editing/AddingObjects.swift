@@ -19,8 +19,21 @@ extension ConfigurationDraft {
     package mutating func add(_ statement: ConfigurationStatement, _ collision: ExistingObjectPolicy = .refuse)
         throws(CommandFailure)
     {
+        var index = ObjectIndex(self)
+        try add(statement, collision, using: &index)
+    }
+
+    /// Adds one of many statements. `index` must describe this draft, and still does afterwards, unless this throws.
+    package mutating func add(
+        _ statement: ConfigurationStatement, _ collision: ExistingObjectPolicy, using index: inout ObjectIndex
+    ) throws(CommandFailure) {
         switch statement.kind {
-        case .object(let section): try addObject(statement, to: section, collision)
+        case .object(let section): return try addObject(statement, to: section, collision, &index)
+        case .operation(let resource):
+            _ = try require(resource, index)
+            return index.edit(resource, in: .resources, of: &configuration) {
+                $0.withChild("operations") { $0.children.append(statement.element) }
+            }
         case .options(let section): try mergeOptions(statement.element, into: section)
         case .fencingTopology:
             guard collision == .replace || configuration.child("fencing-topology")?.children.isEmpty ?? true else {
@@ -31,19 +44,21 @@ extension ConfigurationDraft {
                 )
             }
             setTopology(statement.element)
-        case .operation(let resource): try addOperation(statement.element, to: resource)
         }
+        index = ObjectIndex(self)
     }
 
     private mutating func addObject(
-        _ statement: ConfigurationStatement, to section: CIBSection, _ collision: ExistingObjectPolicy
+        _ statement: ConfigurationStatement, to section: CIBSection, _ collision: ExistingObjectPolicy,
+        _ index: inout ObjectIndex
     ) throws(CommandFailure) {
         var element = section == .accessRules ? try adapted(statement.element) : statement.element
         let id = try requireID(&element)
-        let old = existing(id, like: element)
+        let name = element.objectName ?? id
+        let old = index.find(name, in: section, of: configuration)?.element
         if old == nil || collision == .refuse {
             // The cluster creates node entries itself, so a node statement always edits the existing entry.
-            let isTaken = element.name == "acl_target" ? old != nil : IDGenerator(configuration).isUsed(id)
+            let isTaken = old != nil || element.uniqueID.map(index.identifiers.isUsed) == true
             guard element.name == "node" || !isTaken else {
                 throw CommandFailure(
                     .exists, "an object with the ID \"\(id)\" already exists",
@@ -53,18 +68,31 @@ extension ConfigurationDraft {
                 )
             }
         }
-        resolveReferences(in: &element)
+        resolveReferences(in: &element, index)
         if !isLegacySchema(base.root) { convertOperationRequires(of: &element) }
-        if let old, element.name == "node", collision == .refuse { return merge(element, intoNode: old) }
+        if let old, element.name == "node", collision == .refuse {
+            merge(element, intoNode: old)
+            return index = ObjectIndex(self)
+        }
         // `load replace` has already erased the old object, so look it up in the base configuration.
-        let former = old ?? (collision == .replace ? ConfigurationDraft(base).existing(id, like: element) : nil)
-        if let former { element.adoptIdentifiers(from: former) }
-        let place = try moveMembers(statement.members, into: &element, replacing: old)
+        if let former = old ?? (collision == .replace ? index.original(name, in: section) : nil) {
+            element.adoptIdentifiers(from: former)
+        }
+        let place = try moveMembers(statement.members, into: &element, replacing: old, &index)
         let members = element.children.filter(isResource).compactMap(\.id)
-        if let old, isResource(old) { restoreMembers(of: old, besides: members) }
         if element.commentLines != statement.element.commentLines { element.comments = statement.element.comments }
-        try put(element, replacing: old, at: place, in: section)
-        if old == nil { for member in members { _ = redirectConstraints(on: member, to: id) } }
+        guard let old else {
+            index.insert(element, at: place, in: section, of: &configuration)
+            guard members.contains(where: index.constrained.contains) else { return }
+            for member in members { _ = redirectConstraints(on: member, to: id) }
+            return index = ObjectIndex(self)
+        }
+        // The members that a group or clone loses move to the top level.
+        for member in old.children.filter(isResource).compactMap(\.id) where !members.contains(member) {
+            guard let taken = index.take(resource: member, from: &configuration) else { continue }
+            index.insert(taken.element, in: .resources, of: &configuration)
+        }
+        index.edit(name, in: section, of: &configuration) { $0.become(element) }
     }
 
     /// Converts the operation attribute `requires` (as in `op start requires=nothing`) to an operation parameter, as
@@ -108,13 +136,17 @@ extension ConfigurationDraft {
 
     /// Fixes up each `id-ref` that names a whole object instead of one of its parts. For example, `params $id-ref=vip`
     /// is changed to refer to the first `instance_attributes` set of `vip`.
-    private func resolveReferences(in element: inout XMLElement) {
-        if let reference = element["id-ref"], let owner = object(reference)?.element {
+    private func resolveReferences(in element: inout XMLElement, _ objects: ObjectIndex) {
+        if let reference = element["id-ref"],
+            let owner = configuration.children.compactMap({ CIBSection(rawValue: $0.name) }).compactMap({
+                objects.find(reference, in: $0, of: configuration)
+            }).first?.element
+        {
             var parts: [String] = []
             owner.forEachDescendant { if $0.name == element.name, let id = $0.id { parts.append(id) } }
             element["id-ref"] = parts.first ?? reference
         }
-        for index in element.children.indices { resolveReferences(in: &element.children[index]) }
+        for index in element.children.indices { resolveReferences(in: &element.children[index], objects) }
     }
 
     /// Converts an ACL element to the form that the configuration's schema requires.
@@ -138,10 +170,11 @@ extension ConfigurationDraft {
         return id
     }
 
-    private func existing(_ id: String, like element: XMLElement) -> XMLElement? {
-        if isResource(element) || element.name == "template" { return resource(id) }
-        return orderedObjects(of: configuration).first { $0.name == element.objectName && !isResource($0.element) }?
-            .element
+    private func require(_ id: String, _ index: ObjectIndex) throws(CommandFailure) -> (
+        element: XMLElement, container: XMLElement?
+    ) {
+        if let found = index.find(id, in: .resources, of: configuration) { return found }
+        return (try requireResource(id), nil)
     }
 
     /// Moves the resources named in `members` into `element`, which is a new group, clone or bundle.
@@ -149,24 +182,21 @@ extension ConfigurationDraft {
     /// - Returns: The lowest index that any of them had in the `resources` section, or `nil` if none was a top-level
     ///   resource.
     private mutating func moveMembers(
-        _ members: [String], into element: inout XMLElement, replacing old: XMLElement?
+        _ members: [String], into element: inout XMLElement, replacing old: XMLElement?, _ index: inout ObjectIndex
     ) throws(CommandFailure) -> Int? {
         var place: Int?
         for id in members {
-            let member = try requireResource(id)
-            try requireAllowedMember(member, in: element, replacing: old)
-            configuration.withChild("resources") { resources in
-                if let index = resources.children.firstIndex(where: { $0.id == id }) {
-                    place = min(place ?? index, index)
-                }
-                if let taken = resources.removeResource(id) { element.children.append(taken) }
-            }
+            let (member, holder) = try require(id, index)
+            try requireAllowedMember(member, of: holder, in: element, replacing: old)
+            guard let taken = index.take(resource: id, from: &configuration) else { continue }
+            if let position = taken.position { place = min(place ?? position, position) }
+            element.children.append(taken.element)
         }
         return place
     }
 
     private func requireAllowedMember(
-        _ member: XMLElement, in element: XMLElement, replacing old: XMLElement?
+        _ member: XMLElement, of holder: XMLElement?, in element: XMLElement, replacing old: XMLElement?
     ) throws(CommandFailure) {
         let id = member.id ?? ""
         let isAllowed =
@@ -177,7 +207,7 @@ extension ConfigurationDraft {
                 .configuration,
                 "\(element.name) \(element.id ?? ""): \"\(id)\" is a \(member.name), expected \(expected)")
         }
-        if let holder = container(of: id), holder.id != old?.id {
+        if let holder, holder.id != old?.id {
             throw CommandFailure(
                 .configuration,
                 "\(element.name) \(element.id ?? ""): \"\(id)\" is already in \(holder.name) \"\(holder.id ?? "")\"")
@@ -193,60 +223,6 @@ extension ConfigurationDraft {
             }
         }
         return found
-    }
-
-    /// Moves the members of the group or clone `old` out to the top level, except for those whose IDs are in `kept`.
-    private mutating func restoreMembers(of old: XMLElement, besides kept: [String]) {
-        for child in old.children where isResource(child) && !kept.contains(child.id ?? "") {
-            configuration.withChild("resources") { resources in
-                if resources.editResource(old.id ?? "", { container in _ = container.removeResource(child.id ?? "") }) {
-                    resources.children.append(child)
-                }
-            }
-        }
-    }
-
-    private mutating func put(
-        _ element: XMLElement, replacing old: XMLElement?, at place: Int?, in section: CIBSection
-    ) throws(CommandFailure) {
-        var element = element
-        // Free the old object's IDs before generating the new ones.
-        if let old, isResource(element) || element.name == "template" {
-            configuration.withChild("resources") { resources in
-                _ = resources.editResource(old.id ?? "") { $0.children = [] }
-            }
-        } else if let old {
-            configuration.withChild(section.rawValue) { element in
-                if let index = element.childIndex(old.name, id: old.id) { element.children[index].children = [] }
-            }
-        }
-        var identifiers = IDGenerator(configuration)
-        identifiers.fill(&element, prefix: element.id ?? element.name)
-        let finished = element
-        configuration.withChild(section.rawValue) { section in
-            if let old {
-                if section.name == "resources" {
-                    _ = section.editResource(old.id ?? "") { $0.become(finished) }
-                } else if let index = section.childIndex(old.name, id: old.id) {
-                    section.children[index].become(finished)
-                }
-            } else if let place, place <= section.children.count {
-                section.children.insert(finished, at: place)
-            } else {
-                section.append(.element(finished))
-            }
-        }
-    }
-
-    private mutating func addOperation(_ operation: XMLElement, to resource: String) throws(CommandFailure) {
-        _ = try requireResource(resource)
-        var identifiers = IDGenerator(configuration)
-        var operation = operation
-        identifiers.fill(&operation, prefix: resource)
-        let finished = operation
-        configuration.withChild("resources") { resources in
-            _ = resources.editResource(resource) { $0.withChild("operations") { $0.children.append(finished) } }
-        }
     }
 
     private mutating func setTopology(_ topology: XMLElement) {

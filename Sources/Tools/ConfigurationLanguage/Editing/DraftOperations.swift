@@ -9,28 +9,37 @@ package struct DraftPlan: Sendable, Equatable {
 }
 
 extension ConfigurationDraft {
+    /// Every member searches the section for each edit, so more than this are sent as one replacement.
+    private static let editLimit = 200
+
     /// The smallest set of edits, which preserves concurrent changes to other objects.
     package var plan: DraftPlan {
         var plan = DraftPlan(operations: [], needsSameVersion: false)
         // A user whose ACLs hide the version cannot name it in a request.
-        plan.needsSameVersion = replaysSavedState && isChanged && base.root["epoch"] != nil
+        let knowsVersion = base.root["epoch"] != nil
+        plan.needsSameVersion = replaysSavedState && isChanged && knowsVersion
         let old = base.configuration
         for section in configuration.children {
             guard let before = old.child(section.name) else {
                 plan.operations.append(.create(section, in: .section(.configuration)))
                 continue
             }
-            if before != section { plan.compare(before, section) }
+            guard before != section else { continue }
+            if let edits = Self.edits(from: before, to: section), edits.count <= Self.editLimit || !knowsVersion {
+                plan.operations += edits
+            } else {
+                plan.operations.append(.replace(section, in: .section(.configuration)))
+                plan.needsSameVersion = true
+            }
         }
         for section in old.children where configuration.child(section.name) == nil {
             plan.operations.append(.delete(XMLElement(section.name), in: .section(.configuration)))
         }
         return plan
     }
-}
 
-extension DraftPlan {
-    fileprivate mutating func compare(_ old: XMLElement, _ new: XMLElement) {
+    /// Returns `nil` if the section must be replaced as a whole.
+    private static func edits(from old: XMLElement, to new: XMLElement) -> [CIBOperation]? {
         let keys = { (element: XMLElement) in element.children.map { $0.name + " " + ($0.id ?? "") } }
         let (oldKeys, newKeys) = (keys(old), keys(new))
         let oldSet = Set(oldKeys)
@@ -41,11 +50,8 @@ extension DraftPlan {
         let isAppended = newKeys == staying + newKeys.filter { !oldSet.contains($0) }
         guard let section = CIBSection(rawValue: new.name), hasIDs, isAppended, oldSet.count == oldKeys.count,
             old.comments == new.comments
-        else {
-            operations.append(.replace(new, in: .section(.configuration)))
-            needsSameVersion = true
-            return
-        }
+        else { return nil }
+        var operations: [CIBOperation] = []
         for child in old.children where !newSet.contains(child.name + " " + (child.id ?? "")) {
             operations.append(.delete(XMLElement(child.name, ["id": child.id]), in: .section(section)))
         }
@@ -57,5 +63,6 @@ extension DraftPlan {
             }
             if before == nil { operations.append(.create(child, in: .section(section))) }
         }
+        return operations
     }
 }

@@ -9,11 +9,16 @@ package struct IDGenerator {
     /// Creates a generator that avoids the IDs already used in `configuration`.
     package init(_ configuration: XMLElement) {
         configuration.forEachDescendant { element in
-            if let id = element.objectName, !isReference(element) { used.insert(id) }
+            if let id = element.uniqueID { used.insert(id) }
         }
     }
 
     package func isUsed(_ id: String) -> Bool { used.contains(id) }
+
+    /// Makes the IDs in a subtree available again.
+    mutating func release(_ element: XMLElement) {
+        element.forEachDescendant { if let id = $0.uniqueID { used.remove(id) } }
+    }
 
     /// Assigns an ID to every element in the subtree that needs one.
     ///
@@ -21,7 +26,7 @@ package struct IDGenerator {
     package mutating func fill(_ element: inout XMLElement, prefix: String) {
         // Reserve explicit IDs first, wherever they appear.
         element.forEachDescendant { part in
-            if let id = part.id, !isReference(part) { used.insert(id) }
+            if let id = part.uniqueID { used.insert(id) }
         }
         fillParts(&element, prefix: prefix)
     }
@@ -32,7 +37,7 @@ package struct IDGenerator {
         if element.id == nil, partsWithIDs.contains(element.name) {
             element.attributes.insert(.init("id", free(name(of: element, prefix))), at: 0)
         }
-        if let id = element.id { used.insert(id) }
+        if let id = element.uniqueID { used.insert(id) }
         // IDs inside a node derive from the node name.
         let inner = element["uname"] ?? element.id ?? prefix
         for index in element.children.indices { fillParts(&element.children[index], prefix: inner) }
@@ -93,6 +98,9 @@ private func identifierText(_ text: String) -> String {
 }
 
 extension XMLElement {
+    /// The ID, if no other element may have it. A remote node shares its name with its resource and its ACL user.
+    var uniqueID: String? { isReference(self) || name == "node" || name == "acl_target" ? nil : id }
+
     /// Copies IDs and comments from the matching children of this object's previous version, so that an edit does not
     /// rename unchanged elements.
     mutating func adoptIdentifiers(from old: XMLElement) {

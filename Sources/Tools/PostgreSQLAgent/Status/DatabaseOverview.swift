@@ -183,7 +183,15 @@ package struct DatabaseOverview {
     // MARK: - Output
 
     /// One line for each node, such as `n2: standby, timeline 3, synchronous, 0 bytes behind`.
+    /// Further lines name the data that was moved aside.
     package var lines: [String] {
+        nodeLines
+            + nodes.filter { !$0.details.formerDirectories.isEmpty }.map {
+                "\($0.name) keeps former data until you delete it: \($0.details.formerDirectories.joined(separator: " "))"
+            }
+    }
+
+    private var nodeLines: [String] {
         nodes.map { node in
             let standing =
                 node.isSynchronous ? "synchronous" : node.isPromotable ? "within the lag limit" : "not promotable"

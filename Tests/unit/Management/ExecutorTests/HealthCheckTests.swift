@@ -39,7 +39,7 @@ extension ExecutorHarness {
         var running = healthy
         running.activeSince = activeSince
         send(.agentFinished(run, running))
-        #expect(runs.map(\.argument) == ["__health"])
+        #expect(runs.count == 1 && results.isEmpty)
         send(.agentFinished(run, check))
         return results.first?.code
     }
@@ -51,8 +51,8 @@ extension ExecutorHarness {
     ])
     func misspelledCheckIsInvalid(text: String) { #expect(HealthCheck.Target(text) == nil) }
 
-    @Test func ipv6HostLosesItsBrackets() {
-        #expect(HealthCheck.Target("tcp://[::1]:80") == .tcp(host: "::1", port: 80))
+    @Test func ipv6HostGetsBrackets() {
+        #expect(HealthCheck.Target("tcp://::1:80") == .url("tcp://[::1]:80"))
     }
 
     @Test func startWaitsForTheCheckUntilTheStartupPeriodEnds() throws {
@@ -63,7 +63,8 @@ extension ExecutorHarness {
             Issue.record("no check ran")
             return
         }
-        #expect(check.arguments == ["__health", "2000", "4"] && check.standardInput == Array(url.utf8))
+        #expect(
+            check.urlCheck == URLCheck(url: url, timeout: .seconds(2), interval: .zero, series: CheckSeries(rise: 4)))
         bench.send(.agentFinished(run, unhealthy))
         #expect(bench.runs.map(\.argument) == ["monitor"] && bench.results.isEmpty)
         bench.pass(.seconds(5))
@@ -92,6 +93,19 @@ extension ExecutorHarness {
         try bench.startMonitoring()
         let codes = try [unhealthy, healthy, unhealthy, unhealthy, healthy, healthy].map { try bench.monitor($0) }
         #expect(codes == [nil, nil, nil, .genericError, nil, .ok])
+    }
+
+    @Test func killedWorkerIsNeitherAFailureNorASuccess() throws {
+        let killed = AgentOutcome(.signaled(9))
+        var bench = ExecutorHarness(checking: ["health-fall": "1"])
+        let run = try bench.begin(request("start"))
+        bench.end(run, 0)
+        bench.send(.agentFinished(run, killed))
+        #expect(bench.results.isEmpty)
+        bench = ExecutorHarness(checking: ["health-fall": "1"])
+        try bench.startMonitoring()
+        #expect(
+            try [killed, unhealthy, killed, healthy].map { try bench.monitor($0) } == [nil, .genericError, nil, .ok])
     }
 
     @Test func burstOfMonitorsCountsOnce() throws {

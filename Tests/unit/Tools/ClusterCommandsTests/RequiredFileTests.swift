@@ -1,4 +1,5 @@
 import APIMessages
+import Agents
 import Foundation
 import SystemAccess
 import Testing

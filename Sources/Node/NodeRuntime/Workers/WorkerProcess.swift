@@ -3,7 +3,7 @@ internal import EventLoop
 internal import Glibc
 internal import SystemAccess
 
-/// A running scheduler worker and the connection to it, served by an event loop.
+/// A running worker process and the connection to it, served by an event loop.
 final class WorkerProcess {
     let processID: pid_t
     private let loop: EventLoop
@@ -14,6 +14,7 @@ final class WorkerProcess {
     private let ended: (String) -> Void
     private var unsent: [UInt8] = []
     private var reader = WorkerFrameReader()
+    private var buffer = [UInt8](repeating: 0, count: 64 << 10)
     private var isClosed = false
 
     /// Starts the program.
@@ -82,7 +83,6 @@ final class WorkerProcess {
     }
 
     private func receive() {
-        var buffer = [UInt8](repeating: 0, count: 64 << 10)
         let count = read(answers, &buffer, buffer.count)
         if count < 0, errno == EAGAIN || errno == EINTR { return }
         if count <= 0 {

@@ -1,6 +1,6 @@
 internal import ClusterTypes
 
-/// A message between the daemon and the scheduler worker.
+/// A message between the daemon and one of its worker processes.
 ///
 /// Wire format: content length (4 bytes), kind (1 byte), request number (8 bytes), content. Integers are little-endian.
 struct WorkerFrame: Equatable {
@@ -12,6 +12,12 @@ struct WorkerFrame: Equatable {
         case computed = 2
         /// The reply after a failed run. It contains an error message.
         case failed = 3
+        /// A request for one attempt of a health check: the timeout in milliseconds (4 bytes), then the URL.
+        case check = 4
+        /// The reply after an attempt. It contains the problem, or nothing if the check has passed.
+        case checked = 5
+        /// The reply after an attempt that may have failed only because the worker was not running.
+        case interrupted = 6
     }
 
     static let headerLength = 13

@@ -1,0 +1,56 @@
+internal import APIMessages
+internal import Agents
+internal import CIBReading
+internal import ClusterSession
+internal import Glibc
+internal import PostgreSQLAgent
+internal import SystemAccess
+internal import XMLTree
+
+extension NodeFinding.Kind {
+    /// Files that only the administrator may delete have become large. The detail can follow the node's name.
+    static let largeFiles = Self(rawValue: "large_files")
+}
+
+/// Finds the files that Lockstep writes without a limit, once they are large.
+struct GrowingFiles {
+    private static let logLimit: UInt64 = 1 << 30
+    private static let limit: UInt64 = 100 << 20
+
+    let session: Session
+    let node: NodeView
+
+    func findings(_ primitives: [ConfiguredPrimitive]) -> [NodeFinding] {
+        var found: [NodeFinding] = []
+        func report(_ path: String, _ size: UInt64, over limit: UInt64, of id: String, _ advice: String) {
+            guard size > limit else { return }
+            found.append(
+                NodeFinding(subject: id, kind: .largeFiles, detail: "has \(size.sizeText) in \(path). \(advice)"))
+        }
+        for primitive in primitives
+        where node.active.contains(primitive.id) && AgentReference(of: primitive.element) == .process {
+            guard case .file(let path, _) = NodeLog(session).output(of: primitive, instance: primitive.id, node),
+                let file = try? PinnedPath.lookUp(path)
+            else { continue }
+            // The default file is in memory, and only monitors shorten it.
+            let isDefault = node.parameters(of: primitive)["logfile"] == nil
+            report(
+                path, UInt64(clamping: file.status.st_size), over: isDefault ? Self.limit : Self.logLimit,
+                of: primitive.id,
+                isDefault
+                    ? "Give \(primitive.id) a monitor or a logfile" : "Have logrotate rotate it, with copytruncate")
+        }
+        let replaced = replacedFilesDirectory(session)
+        report(
+            replaced, size(of: replaced), over: Self.limit, of: "",
+            "Delete the copies of replaced files that you no longer need")
+        return found
+    }
+
+    private func size(of path: String) -> UInt64 {
+        var status = stat()
+        guard lstat(path, &status) == 0 else { return 0 }
+        guard status.st_mode & S_IFMT == S_IFDIR else { return UInt64(clamping: status.st_size) }
+        return Directory.names(in: path).reduce(0) { $0 + size(of: "\(path)/\($1)") }
+    }
+}
