@@ -124,7 +124,18 @@ def test_documented_roles_do_and_see_only_what_they_are_granted(start_lab):
     assert all(text in records for text in ("CRM_alert_desc", "ha_cluster_pacemaker_nodes", "PRETTY_NAME"))
     assert not re.findall(r".{0,200}marker-(?:stashed|password)", records)
 
+    # The arguments of a task are not options of the program that carries it out.
+    for word in ("--help", "--file=/missing"):
+        answer = said(n1, "reader", [API + "nodes/n2/tasks -d '" + json.dumps({"kind": "log", "arguments": ["app", word]}) + "'"])
+        assert "uses ******" in answer, answer
+
     before = n1.sh("crm configure show")
+    # The DC deletes a dampened attribute with its own rights, whatever ID a user has given to it.
+    n1.sh("attrd_updater -n damped -B 1 -d 1")
+    r1.sh(f"{TOOLS}/cibadmin -M -o status -p", text="""<node_state id="r1"><transient_attributes id="r1"><instance_attributes id="own">
+        <nvpair id="it's" name="damped" value="1"/></instance_attributes></transient_attributes></node_state>""")
+    n1.sh("attrd_updater -N r1 -n damped -U 2; attrd_updater -N r1 -n damped -D")
+    eventually(lambda: 'id="it' not in n1.sh("cibadmin -Q -o status"), "the deletion")
     changes = ["crm_attribute -n enable-acl -v false", "crm_resource -r web -p fake -v x", "crm_resource -r web -m -p remote-node -v x",
                "attrd_updater -N n1 -n forbidden -U 1", "attrd_updater -n '#uname' -U forbidden", "attrd_updater -n shutdown -U forbidden",
                "crm_attribute -n '#kind' -v forbidden -l reboot"]
@@ -133,6 +144,7 @@ def test_documented_roles_do_and_see_only_what_they_are_granted(start_lab):
     r1.sh(f"{TOOLS}/attrd_updater -n permitted -U 1")
     eventually(lambda: "permitted" in n1.sh(API + "attributes"), "the remote node's attribute")
     assert "forbidden" not in n1.sh(API + "attributes") and n1.sh("crm configure show") == before
+    assert n1.sh("cat /var/log/lockstep/*").count("the attribute forbidden was not changed") == 1
     assert n1.run("sh", "-ec", "crm resource move web n2; crm resource stop web", user="alice").returncode == 0
     n1.sh("crm configure delete acl_target:r1")
     assert "acl_target r1" not in n1.sh("crm configure show") and lab.locations("far") == ["r1"]

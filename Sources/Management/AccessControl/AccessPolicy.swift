@@ -37,7 +37,10 @@ package struct AccessPolicy {
             do { try rules?.require(level) } catch { throw ClientFailure(error) }
         case .events: try need("read access to all nodes and resources in the status section") { $0.hidesNothing }
         case .output(let resources, let node):
-            try need("read access to all parameters and the status of each resource whose output it can show") {
+            let names = resources.map { $0.prefix(5).joined(separator: ", ") } ?? "all resources"
+            let advice =
+                "A hidden password is no obstacle once root has stored it with: crm resource secret RESOURCE stash NAME"
+            try need("read access to all parameters and the status of \(names). \(advice)") {
                 guard let resources else { return $0.hidesNothing && $0.output.includesAll }
                 return $0.level(of: node) > .none && resources.allSatisfy($0.showsOutput)
             }

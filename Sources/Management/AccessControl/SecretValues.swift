@@ -13,6 +13,8 @@ package struct SecretValues: Sendable {
     private static let sensitiveWords = ["pass", "pwd", "secret", "key", "token", "community", "credential", "psk"]
     /// How much of a value must remain at the end of a shortened line to be recognized, in bytes.
     private static let shortestFragment = 8
+    /// Nothing shortens a line to fewer bytes than this. Pacemaker Remote keeps 128 of an exit reason.
+    private static let shortestCutLine = 120
 
     /// By their first two bytes.
     private var values: [UInt16: Set<[UInt8]>] = [:]
@@ -36,9 +38,10 @@ package struct SecretValues: Sendable {
     package func masking(_ text: String) -> String {
         guard !values.isEmpty, text.utf8.count > 2 else { return text }
         let bytes = Array(text.utf8)
-        var (result, maskedUntil) = ([UInt8](), 0)
+        var (result, maskedUntil, lineStart) = ([UInt8](), 0, 0)
         for index in bytes.indices {
-            let length = index + 2 < bytes.count ? length(ofValueAt: bytes[index...]) : 0
+            if bytes[index] == UInt8(ascii: "\n") { lineStart = index + 1 }
+            let length = index + 2 < bytes.count ? length(ofValueAt: bytes[index...], column: index - lineStart) : 0
             if index >= maskedUntil {
                 if length > 0 { result += Self.mask.utf8 } else { result.append(bytes[index]) }
             }
@@ -47,12 +50,13 @@ package struct SecretValues: Sendable {
         return String(decoding: result, as: UTF8.self)
     }
 
-    private func length(ofValueAt text: ArraySlice<UInt8>) -> Int {
+    private func length(ofValueAt text: ArraySlice<UInt8>, column: Int) -> Int {
         values[Self.key(text)]?.reduce(0) { longest, value in
-            let common = zip(text, value).lazy.prefix { $0 == $1 }.count { _ in true }
-            let isCut =
-                common >= Self.shortestFragment && [nil, UInt8(ascii: "\n")].contains(text.dropFirst(common).first)
-            return common == value.count || isCut ? max(longest, common) : longest
+            guard text.starts(with: value.prefix(Self.shortestFragment)) else { return longest }
+            let rest = text.prefix(value.count).prefix { $0 != UInt8(ascii: "\n") }
+            // The rest of a fragment is not compared, or whoever writes to a log could guess the value byte by byte.
+            let isCut = rest.count < value.count && column + rest.count >= Self.shortestCutLine
+            return isCut || rest.elementsEqual(value) ? max(longest, rest.count) : longest
         } ?? 0
     }
 

@@ -10,8 +10,11 @@ struct ChangeEffects {
     /// The meta-attributes that make root run a command or look at files. The right to change meta-attributes is
     /// commonly granted only so that operators can start and stop resources.
     private static let privilegedNames: Set = ["health-check", "required-files", "data-paths"]
-    /// The meta-attributes that define a guest node, which receives parameters and acts as the user of its name.
-    private static let guestNames: Set = ["remote-node", "remote-addr", "remote-port"]
+    /// The meta-attributes that name the agent or reach it, and those that define a guest node, which receives
+    /// parameters and acts as the user of its name.
+    private static let agentNames: Set = [
+        "class", "provider", "type", "clone", "external-ip", "remote-node", "remote-addr", "remote-port",
+    ]
 
     let old: CIBDocument
     let new: CIBDocument
@@ -49,12 +52,15 @@ struct ChangeEffects {
 
     private func checkRootPowers(_ before: PossibleValues, _ after: PossibleValues) throws(CIBFailure) {
         var used = RootPower.used(from: old.root, to: new.root)
-        if before.metaAttributes(named: Self.guestNames) != after.metaAttributes(named: Self.guestNames) {
+        if before.metaAttributes(named: Self.agentNames) != after.metaAttributes(named: Self.agentNames) {
             used.insert(.resources)
         }
-        guard !used.isEmpty, let missing = used.subtracting(try RootPower.granted(by: rules, in: old.root)).min()
-        else { return }
-        throw refusal("change \(missing), which is equivalent to root access")
+        let held = try RootPower.granted(by: rules, in: old.root)
+        if let missing = used.subtracting(held).min() {
+            throw refusal("change \(missing), which is equivalent to root access")
+        }
+        guard held.isEmpty, !RootPower.gained(from: old.root, to: new.root).isEmpty else { return }
+        throw refusal("make a change after which a role would be equivalent to root access")
     }
 
     // MARK: - References
@@ -85,9 +91,10 @@ struct ChangeEffects {
     private func checkNodeAttributes(
         _ before: PossibleValues, _ after: PossibleValues, isFromClient: Bool
     ) throws(CIBFailure) {
-        let (present, wanted) = (before.nodeAttributes(status: old.status), after.nodeAttributes(status: new.status))
-        guard present != wanted else { return }
         let provided = ProvidedAttributes(old.configuration)
+        func isProtected(_ name: String) -> Bool { name == "terminate" || provided.contains(name) }
+        let present = before.nodeAttributes(status: old.status, where: isProtected)
+        let wanted = after.nodeAttributes(status: new.status, where: isProtected)
         let nodes = Set((new.status.children + (new.section(.nodes)?.children ?? [])).compactMap(\.id))
         for key in Set(present.keys).union(wanted.keys).sorted() where present[key] != wanted[key] {
             // A node that is removed takes its attributes with it.
@@ -147,25 +154,30 @@ private struct PossibleValues {
     /// Returns the values that each element sets itself, and those that each primitive sets or inherits.
     func metaAttributes(named names: Set<String>) -> [Key: [Candidate]] {
         var found: [Key: [Candidate]] = [:]
+        func owner(_ element: XMLElement) -> String { "\(element.name) \(element.id ?? "")" }
         configuration.forEachDescendant { element in
             guard element.child("meta_attributes") != nil else { return }
-            add("meta_attributes", of: element, as: "\(element.name) \(element.id ?? "")", to: &found, names.contains)
+            add("meta_attributes", of: element, as: owner(element), to: &found, names.contains)
         }
         guard !found.isEmpty else { return [:] }
         for primitive in ConfigurationReader(configuration).primitives() {
-            for source in [primitive.element] + primitive.ancestors + configuration.children("rsc_defaults") {
-                add("meta_attributes", of: source, as: primitive.id, to: &found, names.contains)
+            add("meta_attributes", of: primitive.element, as: primitive.id, to: &found, names.contains)
+            for source in primitive.ancestors + configuration.children("rsc_defaults") {
+                for name in names {
+                    guard let inherited = found[Key(owner: owner(source), name: name)] else { continue }
+                    found[Key(owner: primitive.id, name: name), default: []] += inherited
+                }
             }
         }
         return found
     }
 
     /// Returns the permanent and transient attributes. The owner is the node's ID.
-    func nodeAttributes(status: XMLElement) -> [Key: [Candidate]] {
+    func nodeAttributes(status: XMLElement, where isWanted: (String) -> Bool) -> [Key: [Candidate]] {
         var found: [Key: [Candidate]] = [:]
         for node in (configuration.child("nodes")?.children ?? []) + status.children("node_state") {
             for source in [node] + node.children("transient_attributes") {
-                add("instance_attributes", of: source, as: node.id ?? "", to: &found) { _ in true }
+                add("instance_attributes", of: source, as: node.id ?? "", to: &found, isWanted)
             }
         }
         return found

@@ -21,17 +21,25 @@ package enum RootPower: Comparable, CaseIterable, CustomStringConvertible {
     /// Returns a warning for each role that has such a permission in the `cib` element `new`, but not in `old`, or has
     /// been assigned to someone else.
     package static func warnings(from old: XMLElement, to new: XMLElement) -> [String] {
+        gained(from: old, to: new).map {
+            "the role \($0.role) is equivalent to root access on every node, because it may change \($0.power)"
+        }
+    }
+
+    /// Returns the roles that `warnings(from:to:)` names. A change outside the ACLs can make their expressions match more.
+    static func gained(from old: XMLElement, to new: XMLElement) -> [(role: String, power: RootPower)] {
         let (before, after) = (ACLPermissions.entries(in: old), ACLPermissions.entries(in: new))
-        guard before != after else { return [] }
         return after.filter { $0.name == "acl_role" }.compactMap { role in
             func holders(_ entries: [XMLElement]) -> Set<String?> {
                 Set(entries.filter { $0.childIndex("role", id: role.id) != nil }.map(\.id))
             }
-            guard !before.contains(role) || !holders(after).isSubset(of: holders(before)),
-                let powers = try? granted(by: ACLPermissions(role: role), in: new), let first = powers.min()
+            func power(in root: XMLElement) -> RootPower? {
+                try? granted(by: ACLPermissions(role: role), in: root).min()
+            }
+            guard let first = power(in: new),
+                !before.contains(role) || !holders(after).isSubset(of: holders(before)) || power(in: old) == nil
             else { return nil }
-            return
-                "the role \(role.id ?? "") is equivalent to root access on every node, because it may change \(first)"
+            return (role.id ?? "", first)
         }
     }
 
@@ -68,7 +76,7 @@ package enum RootPower: Comparable, CaseIterable, CustomStringConvertible {
             var power = enclosing
             switch (parent.name, element.name) {
             case ("cib", "status"), (_, "utilization"): continue
-            // Those of an operation reach the agent's environment, and those of a resource do not.
+            // Those of an operation reach the agent. `ChangeEffects` checks the few of a resource that do.
             case (_, "meta_attributes") where enclosing == .resources && !["op", "op_defaults"].contains(parent.name):
                 continue
             case ("configuration", "resources"), ("configuration", "op_defaults"): power = .resources
@@ -77,7 +85,11 @@ package enum RootPower: Comparable, CaseIterable, CustomStringConvertible {
             case ("cluster_property_set", _) where element["name"] == "enable-acl": power = .accessRules
             default: break
             }
-            if let power { body(power, element, access?.children[index]) }
+            // The usual operator role for Hawk may set `record-pending`, and so create the elements around it.
+            let isHarmless =
+                element.name == "op_defaults" || (parent.name == "op_defaults" && element.isBare)
+                || (parent.name == "meta_attributes" && element["name"] == "record-pending" && element["id-ref"] == nil)
+            if let power, !isHarmless { body(power, element, access?.children[index]) }
             visit(element, access?.children[index], within: power, body)
         }
     }
@@ -117,7 +129,7 @@ private struct Specimen {
             configuration.withChild("resources") {
                 $0.children += objects("primitive", "template", "group", "clone", "bundle", with: parts)
             }
-            configuration.withChild("op_defaults") { $0.children += sets }
+            configuration.withChild("op_defaults") { $0.children += sets.suffix(1) }
             configuration.withChild("alerts") { $0.children += objects("alert", with: sets) }
             configuration.withChild("acls") { $0.children += objects("acl_role", "acl_target", "acl_group") }
             configuration.withChild("crm_config") { options in

@@ -79,12 +79,12 @@ struct NodeAttributeEdits {
         }
         let pairID = present?.pair ?? "\(set)-\(TransientAttributes.identifier(name))"
         let pair = XMLElement("nvpair", ["id": pairID, "name": name, "value": value])
-        // Other nodes may have a set with the same ID, so the path starts at this node.
         guard value != nil else {
-            return [
-                .deleteMatching(
-                    xpath: "/cib/status/node_state[@id='\(id)']/transient_attributes//nvpair[@id='\(pairID)']")
-            ]
+            // IDs need not be unique here, so the path starts at this node, and prefers the name.
+            let test = xpathLiteral(name).map { "@name=" + $0 } ?? xpathLiteral(pairID).map { "@id=" + $0 }
+            guard let test, let node = xpathLiteral(id), let set = xpathLiteral(set) else { return [] }
+            let path = "/cib/status/node_state[@id=\(node)]/transient_attributes/\(kind)[@id=\(set)]"
+            return [.deleteMatching(xpath: "\(path)/nvpair[\(test)]")]
         }
         let attributes = XMLElement(kind, ["id": set], children: [pair])
         let state = XMLElement(

@@ -22,6 +22,7 @@ struct ClientRequests: Sendable {
     private var lastMessage: UInt64 = 0
     private var fencings: [(id: FencingRequest.ID, client: RequestID)] = []
     private var lastFencing: UInt64 = 0
+    private var lastLoggedRefusal: Instant?
     /// The pending changes that must be answered with an error unless they are durable.
     private var strictChanges: Set<RequestID> = []
     /// The requests of unprivileged clients, whose responses must be filtered.
@@ -40,8 +41,22 @@ struct ClientRequests: Sendable {
             if let subject = access.client.subject { unanswered[id] = (request, subject) }
             return try execute(request, id: id, access: access, attributes: attributes, fencing: fencing)
         } catch {
-            return [.respond(id, .refused(error))]
+            return logRefusal(of: request, error, in: access.cluster) + [.respond(id, .refused(error))]
         }
+    }
+
+    /// Pacemaker's `attrd_updater` does not wait for a response, so only the log can tell. At most one line a minute keeps
+    /// a user from flooding it.
+    private mutating func logRefusal(of request: ClientRequest, _ failure: ClientFailure, in cluster: ClusterView)
+        -> [ComponentEffect]
+    {
+        guard case .setAttribute(let change) = request, failure.code == .forbidden,
+            lastLoggedRefusal.map({ cluster.now - $0 >= .seconds(60) }) ?? true
+        else { return [] }
+        lastLoggedRefusal = cluster.now
+        return [
+            .log(.warning, printable("the attribute \(change.name.prefix(80)) was not changed: \(failure.message)"))
+        ]
     }
 
     private mutating func execute(

@@ -43,7 +43,7 @@ enum HistoryChanges {
 
     /// Deletes the entry of a recurring operation that was cancelled.
     static func forget(_ key: OperationKey, node: some NodeStateOwner) -> [CIBOperation] {
-        guard let path = path(of: key.resource, node: node), let id = quoted(key.description) else { return [] }
+        guard let path = path(of: key.resource, node: node), let id = xpathLiteral(key.description) else { return [] }
         return [.deleteMatching(xpath: "\(path)/lrm_rsc_op[@id=\(id)]")]
     }
 
@@ -67,7 +67,7 @@ enum HistoryChanges {
         of resource: String, node: some NodeStateOwner, in state: XMLElement, where isForgotten: (XMLElement) -> Bool
     ) -> [CIBOperation] {
         guard let path = path(of: resource, node: node) else { return [] }
-        return entries(of: resource, in: state).filter(isForgotten).compactMap { $0.id.flatMap(quoted) }
+        return entries(of: resource, in: state).filter(isForgotten).compactMap { $0.id.flatMap(xpathLiteral) }
             .map { .deleteMatching(xpath: "\(path)/lrm_rsc_op[@id=\($0)]") }
     }
 
@@ -84,13 +84,14 @@ enum HistoryChanges {
     }
 
     private static func path(of resource: String, node: some NodeStateOwner) -> String? {
-        guard let id = quoted(node.stateID), let name = quoted(resource) else { return nil }
+        guard let id = xpathLiteral(node.stateID), let name = xpathLiteral(resource) else { return nil }
         return "/cib/status/node_state[@id=\(id)]/lrm/lrm_resources/lrm_resource[@id=\(name)]"
     }
+}
 
-    /// Returns an XPath string literal, or `nil` if the text contains both kinds of quotes, which XPath cannot express.
-    private static func quoted(_ text: String) -> String? {
-        if !text.utf8.contains(UInt8(ascii: "'")) { return "'\(text)'" }
-        return text.utf8.contains(UInt8(ascii: "\"")) ? nil : "\"\(text)\""
-    }
+/// Returns an XPath string literal, or `nil` if the text contains both kinds of quotes, which XPath cannot express.
+/// Clients choose the IDs in the status section, and no schema restricts them.
+func xpathLiteral(_ text: String) -> String? {
+    if !text.utf8.contains(UInt8(ascii: "'")) { return "'\(text)'" }
+    return text.utf8.contains(UInt8(ascii: "\"")) ? nil : "\"\(text)\""
 }

@@ -8,7 +8,7 @@ internal import SystemAccess
 /// - `read` prints a small file, unless another user could have written it.
 /// - `write` replaces the file with the standard input, and `remove` removes it.
 /// - `append` runs the command that follows the path, with its output appended to the file.
-let agentFileCommand = Command("__file", "Use a file for an agent", takesRawWords: true) { session, arguments in
+let agentFileCommand = Command("__file", "Use a file for an agent") { session, arguments in
     let path = arguments.word(1) ?? ""
     do {
         switch arguments.word(0) {
@@ -29,4 +29,4 @@ let agentFileCommand = Command("__file", "Use a file for an agent", takesRawWord
         default: throw CommandFailure.usage("expected read, write, remove or append")
         }
     } catch { throw failing(session, (error as? CommandFailure)?.message ?? "\(error)") }
-}
+}.runningProgram(at: 0)

@@ -44,10 +44,15 @@ import XMLTree
 @Suite struct SecretValuesTests {
     @Test(arguments: [
         ("a swordfish b", "a ****** b"), ("swordfishing rod", "******"), ("x: second line", "x: ******"),
-        ("cut: swordfis\nsword", "cut: ******\nsword"), ("swordfish\u{301}", "******\u{301}"), ("ab", "ab"),
+        ("swordfis", "swordfis"), ("swordfish\u{301}", "******\u{301}"), ("ab", "ab"),
     ])
-    func valuesAreMaskedEvenIfOverlappingSplitOrCut(text: String, masked: String) {
+    func valuesAreMaskedEvenIfOverlappingOrSplit(text: String, masked: String) {
         #expect(SecretValues(["swordfish", "fishing rod", "first line\nsecond line", "ab"]).masking(text) == masked)
+    }
+
+    @Test(arguments: ["fishing r", "fishing x"]) func valueThatMayBeCutIsMaskedWithoutConfirmingAGuess(end: String) {
+        let start = String(repeating: ".", count: 120)
+        #expect(SecretValues(["fishing rod"]).masking(start + end + "\nfish") == start + "******\nfish")
     }
 
     @Test func passwordsAreRecognizedByNameAndInURLs() throws {

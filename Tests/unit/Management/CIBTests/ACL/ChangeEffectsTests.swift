@@ -81,10 +81,21 @@ import XMLTree
         let failures = try [
             apply("<resources><primitive id='home' \(Self.agent)/></resources>", deleting: "home", writable: "home"),
             apply("<acls><acl_target id='home'/></acls>", writable: "home"), apply(guest, writable: "db-m"),
+            apply(guest.replacing("remote-node", with: "clone"), writable: "db-m"),
             apply(nil, deleting: "o", writable: "//crm_config", denied: "//nvpair[@name='enable-acl']"),
         ]
         for failure in failures { #expect(failure?.description.contains("equivalent to root") == true) }
         #expect(try apply(guest, writable: "db") == nil)
+    }
+
+    @Test func changeThatMakesARoleEqualRootIsRefusedOrWarnedAbout() throws {
+        let rule = "//primitive/meta_attributes | //primitive[meta_attributes/nvpair/@name='owner']"
+        let edit = "<meta_attributes id='db-m'><nvpair id='new' name='owner' value='alice'/></meta_attributes>"
+        #expect(try apply(edit, writable: rule)?.description.contains("a role would be equivalent to root") == true)
+        let old = try document(writable: rule)
+        var new = old
+        try new.apply(CIBChange([.modify(try XMLElement(parsing: edit), in: .section(.configuration))], origin: origin))
+        #expect(RootPower.warnings(from: old.root, to: new.root).count == 1)
     }
 
     @Test func changingASharedValueRequiresWriteAccessWhereItIsUsed() throws {
@@ -110,6 +121,7 @@ import XMLTree
         ("//primitive[@id='new']/instance_attributes/nvpair[@name='port']", true),
         ("//primitive[starts-with(@id, 'app-')]", true), ("home", false), ("//constraints", false), ("//nodes", false),
         ("/cib/status", false), ("//primitive[@id='db']/meta_attributes", false), ("//rsc_defaults", false),
+        ("//op_defaults//nvpair[@name='record-pending']", false), ("//op_defaults/*", true),
         ("//nvpair[@name='target-role']", false), ("//crm_config//nvpair[@name='maintenance-mode']", false),
     ])
     func roleThatEqualsRootCausesOneWarning(target: String, warns: Bool) throws {
