@@ -101,6 +101,7 @@ nav:
           - reference/http-api.md
           - reference/c-libraries.md
           - reference/packages.md
+          - reference/growth.md
           - reference/glossary.md
       - Compatibility:
           - Tested software and limitations: reference/compatibility.md

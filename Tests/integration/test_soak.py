@@ -16,14 +16,13 @@ SCRAPE = 'curl -fsk -H "Authorization: Bearer $(cat /var/lib/lockstep/web/metric
 DAY = f"""
 crm --force --wait configure load update - <<END
 primitive near$day ocf:lockstep:Process params command="exec sleep 9999" meta health-check=tcp://localhost:7630 op monitor interval=1s
-primitive far$day ocf:pacemaker:Dummy params passwd=secret$day op monitor interval=1s
+primitive far$day ocf:pacemaker:Dummy params passwd=secret$day state=/run/far$day op monitor interval=1s
 primitive unit$day systemd:app@$day op monitor interval=1s
 location near /^(near|unit)/ resource-discovery=exclusive inf: n1
 location far /^far/ inf: r1
 END
 cibsecret stash far$day passwd
 kill $(cut -d ' ' -f 1 /run/resource-agents/Process-near$day.pid)
-crm_resource --fail -r far$day -N r1
 for options in --private ''; do attrd_updater $options -n a$day$options -U 1; attrd_updater -n a$day$options -D; done
 lockstep lock lock$day -- lockstep ais put checkpoint$day section "$(seq 2000)"
 lockstep ais unlink checkpoint$day
@@ -87,6 +86,7 @@ def test_nothing_grows_in_a_year(start_lab):
                      location host r1 inf: n1""")
     samples = []
     for day in range(1, DAYS + 1):
+        r1.sh(f"systemd-run --collect sh -c 'until rm /run/far{day} 2>/dev/null; do sleep 0.1; done'")
         result = n1.run("sh", "-exc", f"day={day}\n{DAY}", limit=300)
         assert result.returncode == 0, result.stderr
         assert r1.run("/usr/local/bin/crm_mon.pacemaker", "-1").returncode == 0
