@@ -16,7 +16,7 @@ SCRIPTS = {
         ping -c 1 -W 2 "$name" >/dev/null 2>&1 || exit 255
         exec fake-ssh "root@$name" "${*: -1}"
         """,
-    "/usr/local/bin/scp": 'ssh "${3%%:*}" "cat >${3#*:}" <"$2"',
+    "/usr/local/bin/scp": 'shift $(($# - 2)); ssh "${2%%:*}" "cat >${2#*:}" <"$1"',
     "/usr/local/sbin/prepare-host": """
         ln -s "/run/lab/$HOSTNAME/watchdog" /dev/watchdog
         mount -t tmpfs tmpfs /sys/class

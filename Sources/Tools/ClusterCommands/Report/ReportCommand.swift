@@ -64,7 +64,7 @@ private func makeReport(_ session: Session, _ arguments: Arguments) throws {
     }
     for node in order.otherNodes {
         session.console.progress("Collecting from \(node) …")
-        if !order.fetch(node, into: destination) {
+        if !order.fetch(node, into: destination, session) {
             session.console.progress("")
             session.console.warning("could not collect data from \(node). On that node, run: crm report --single-node")
         }

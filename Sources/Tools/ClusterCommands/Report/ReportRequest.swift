@@ -44,7 +44,7 @@ struct ReportRequest {
         }
         name = destination == "-" ? "part" : String(destination.split(separator: "/").last ?? "report")
         isDirectory = arguments.has("as-directory")
-        shell = arguments.value("rsh") ?? "ssh -T -o ConnectTimeout=5"
+        shell = arguments.value("rsh") ?? (["ssh", "-T"] + SSHLogin.timeouts).joined(separator: " ")
         user = arguments.value("user") ?? "root"
         hidden = arguments.has("hide") ? "^(\(try Self.expression(arguments.all("hide"))))$" : nil
         logPattern = arguments.has("find") ? try Self.expression(arguments.all("find")) : nil
@@ -88,13 +88,14 @@ struct ReportRequest {
     }
 
     /// Collects another node's part of the report and unpacks it. Returns whether that succeeded.
-    func fetch(_ node: String, into directory: String) -> Bool {
+    func fetch(_ node: String, into directory: String, _ session: Session) -> Bool {
         var words = ["lockstep", "report", "--single-node", "--from", "@\(Int64(period.begin))"]
         if period.end.isFinite { words += ["--to", "@\(Int64(period.end))"] }
         words += commonOptions + ["--dest", "-"]
         // The pipeline's status is that of tar, which fails on an empty stream.
         return runShellLine(
-            "\(shell) \"$1\" \"$2\" 2>/dev/null | tar -C \"$3\" -xf - 2>/dev/null", "\(user)@\(node)",
+            "\(shell) \"$1\" \"$2\" 2>/dev/null | tar -C \"$3\" -xf - 2>/dev/null",
+            SSHLogin(node: node, user: user, session).destination,
             words.map(shellWord).joined(separator: " "), directory)
     }
 

@@ -48,7 +48,7 @@ extension Session {
         var result: (differences: [String], silent: [String]) = ([], [])
         for member in members where member != here {
             console.progress("fetching corosync.conf from \(member) …")
-            let answer = try? shellOutput(on: member, "cat \(file)", mayPrompt: false)
+            let answer = try? SSHLogin(node: member, self).run("cat \(file)", mayPrompt: false)
             guard let answer else {
                 result.silent.append(member)
                 continue

@@ -89,7 +89,7 @@ package let corosyncLevel = CommandLevel(
             session, arguments in
             guard let node = arguments.word(0) else { throw CommandFailure.usage("corosync pull: no node specified") }
             let path = configurationFile(session)
-            let text = try shellOutput(on: node, "cat \(path)")
+            let text = try SSHLogin(node: node, session).run("cat \(path)")
             do { _ = try ClusterSettings.parse(text, file: path) } catch {
                 throw CommandFailure(.configuration, "the corosync.conf on \(node) is not valid; nothing was changed")
             }

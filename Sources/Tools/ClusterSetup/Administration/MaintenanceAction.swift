@@ -33,7 +33,7 @@ func runMaintenanceAction(_ session: Session, _ arguments: Arguments) throws {
         for node in status.nodes.filter(\.isOnline).map(\.name) where node != here {
             session.console.print("\(node):")
             let command = "\(session.programName) --force maintenance action \(id) \(action)"
-            session.console.write(try shellOutput(on: node, command))
+            session.console.write(try SSHLogin(node: node, session).run(command))
         }
     } else if !["start", "monitor"].contains(action), !session.options.forces {
         let places = status.places(of: id).map(\.node)

@@ -1,7 +1,6 @@
 internal import ClusterConfiguration
 internal import ClusterSession
 internal import CommandLineSupport
-internal import NetworkAddresses
 internal import SystemAccess
 internal import ToolReports
 
@@ -16,7 +15,7 @@ struct ManagedHost {
 
     /// The scripts share one connection per host, so that SSH asks for a password at most once.
     private static let sshOptions = [
-        "ConnectTimeout=10", "ServerAliveInterval=5", "ControlMaster=auto", "ControlPath=/run/lockstep-ssh-%C",
+        "ControlMaster=auto", "ControlPath=/run/lockstep-ssh-%C",
         "ControlPersist=60",
     ].flatMap { ["-o", $0] }
 
@@ -32,18 +31,15 @@ struct ManagedHost {
     ) throws(CommandFailure) -> String {
         let command = "exec 2>&1; set -e; export LC_ALL=C; " + script
         var child = Subprocess("/bin/sh", ["-c", command])
-        if let login { child = try sshProcess(to: login, options: Self.sshOptions, command) }
+        let ssh = login.map { SSHLogin($0, name: name) }
+        if let ssh { child = try ssh.process(command, options: Self.sshOptions) }
         child.input = input.isEmpty ? .null : .bytes(Array(input.utf8))
         if isQuiet { child.errorOutput = .null }
         let result: (termination: Subprocess.Termination, output: [UInt8])
         do { result = try child.capture() } catch { throw CommandFailure(.failure, "cannot run \(error)") }
         let output = String(decoding: result.output, as: UTF8.self)
         if result.termination == .exited(0) { return output }
-        if let login, result.termination == .exited(255) {
-            throw CommandFailure(
-                .unavailable, "could not log in to \(name) over SSH",
-                advice: "Check the address, and that this works: ssh \(sshDestination(login)) true")
-        }
+        if let ssh, result.termination == .exited(255) { throw ssh.failure }
         let reason = output.split(whereSeparator: \.isNewline).last.map { ": \($0)" } ?? ""
         throw CommandFailure(.failure, "could not \(purpose) on \(name)\(reason)", advice: advice)
     }
@@ -73,9 +69,7 @@ struct ManagedHost {
 extension ManagedHost {
     /// Creates the host of a cluster node.
     init(_ node: ConfiguredNode, isLocal: Bool) {
-        // Nodes that joined with a token need not have resolvable names.
-        let address = isLocal || (try? HostAddress.all(of: node.name)) != nil ? nil : node.addresses.first?.address
-        self.init(name: node.name, login: isLocal ? nil : address ?? node.name)
+        self.init(name: node.name, login: isLocal ? nil : SSHLogin(node).destination)
     }
 
     /// Returns the text of the node's corosync.conf.

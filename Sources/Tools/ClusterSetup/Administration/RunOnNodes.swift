@@ -1,5 +1,6 @@
 internal import ClusterSession
 internal import CommandLineSupport
+internal import SystemAccess
 internal import ToolReports
 
 let clusterRunCommand = Command(
@@ -9,7 +10,8 @@ let clusterRunCommand = Command(
     guard let command = arguments.word(0) else { throw CommandFailure.usage("cluster run: no command specified") }
     try onEach(arguments, session) { node, isHere in
         session.console.print("[\(node)]")
-        return isHere ? runShellLine(command) : runShellLine("exec ssh \"root@$1\" \"$2\"", node, command)
+        return isHere
+            ? runShellLine(command) : (try? SSHLogin(node: node, session).process(command).run()) == .exited(0)
     }
 }
 
@@ -20,7 +22,7 @@ let clusterCopyCommand = Command(
         throw CommandFailure.usage("cluster copy: expected an absolute path, such as /etc/motd")
     }
     try onEach(arguments, session) { node, isHere in
-        isHere || runShellLine("exec scp -pq \"$2\" \"root@$1:$2\"", node, file)
+        isHere || (try? SSHLogin(node: node, session).process(copying: file).run()) == .exited(0)
     }
 }
 

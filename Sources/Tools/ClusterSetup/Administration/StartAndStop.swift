@@ -47,7 +47,7 @@ let clusterRestartCommand = Command(
     try requireNoEssentialRelay(local: local, others, activity, session)
     // Check first that the daemons can be started again.
     if local { try requireStartableDaemon(session) }
-    for node in others { _ = try shellOutput(on: node, "lockstepd --check") }
+    try SSHLogin.run("lockstepd --check", on: others, session)
     let names = list(others + (local ? ["this node"] : []), last: "and")
     try confirm(
         session,
@@ -57,7 +57,7 @@ let clusterRestartCommand = Command(
         try stop(local: local, others, session.activityIfRunning(), session)
     }
     // A daemon that has left the cluster may still be exiting, and `start` would take it for running.
-    let failed = others.filter { (try? shellOutput(on: $0, "lockstep cluster restart")) == nil }
+    let failed = others.filter { (try? SSHLogin(node: $0, session).run("lockstep cluster restart")) == nil }
     if local { try hasServiceManager(session) ? runServiceManager("restart") : startDaemon(session, enables: false) }
     guard failed.isEmpty else {
         throw CommandFailure(
@@ -76,7 +76,7 @@ func bootCommand(enables: Bool) -> Command {
     ) { session, arguments in
         let (local, others) = try chosenNodes(arguments, session)
         if local { try runServiceManager(verb) }
-        for node in others { _ = try shellOutput(on: node, "lockstep cluster \(verb)") }
+        try SSHLogin.run("lockstep cluster \(verb)", on: others, session)
         if arguments.has("now") { try (enables ? clusterStartCommand : clusterStopCommand).run(session, arguments) }
     }
 }
@@ -87,7 +87,7 @@ private func start(local: Bool, _ others: [String], _ session: Session) throws(C
     } else if local {
         try startDaemon(session, enables: false)
     }
-    for node in others { _ = try shellOutput(on: node, "lockstep cluster start") }
+    try SSHLogin.run("lockstep cluster start", on: others, session)
 }
 
 private func requireNoEssentialRelay(local: Bool, _ others: [String], _ activity: NodeStatus?, _ session: Session)
@@ -109,7 +109,7 @@ private func stop(local: Bool, _ others: [String], _ activity: NodeStatus?, _ se
             session.console.note("lockstepd is already stopped on this node")
         }
         let command = "lockstep \(session.options.forces ? "--force " : "")cluster stop"
-        for node in others { _ = try shellOutput(on: node, command) }
+        try SSHLogin.run(command, on: others, session)
         return
     }
     // A daemon that is busy or still joining may be slow to provide the CIB, which must not delay its shutdown.

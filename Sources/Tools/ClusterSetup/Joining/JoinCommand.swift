@@ -191,7 +191,7 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
 
 /// Runs `crm cluster invite` over SSH on `host`, an existing cluster node, and returns the invitation token.
 private func invitation(of host: String) throws(CommandFailure) -> InvitationToken {
-    let lines = try shellOutput(on: host, "lockstep cluster invite --quiet")
+    let lines = try SSHLogin(host).run("lockstep cluster invite --quiet")
     guard let word = lines.split(whereSeparator: \.isWhitespace).last else {
         throw CommandFailure(.protocolError, "\(host) did not return an invitation token")
     }
@@ -201,41 +201,5 @@ private func invitation(of host: String) throws(CommandFailure) -> InvitationTok
 /// Invites another host and runs the join command on it over SSH.
 func addOverSSH(_ host: String, _ session: Session) throws(CommandFailure) {
     let token = try openInvitation(session, Arguments(words: []), for: .seconds(120))
-    _ = try shellOutput(on: host, "lockstep cluster join -", input: token.text)
+    try SSHLogin(host).run("lockstep cluster join -", input: token.text)
 }
-
-/// Runs a command as root on another host and returns its output. SSH prompts and errors go to this terminal.
-///
-/// - Parameters:
-///   - mayPrompt: Whether SSH may prompt for a password. If false, the call fails unless login succeeds immediately.
-///   - input: A line for the command's standard input. It does not appear in any process's arguments.
-func shellOutput(
-    on host: String, _ command: String, mayPrompt: Bool = true, input: String? = nil
-) throws(CommandFailure) -> String {
-    let options = mayPrompt ? [] : ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=3"]
-    var ssh = try sshProcess(to: host, options: options, command)
-    if let input { ssh.input = .bytes(Array("\(input)\n".utf8)) }
-    if !mayPrompt { (ssh.input, ssh.errorOutput) = (.null, .null) }
-    let termination: Subprocess.Termination
-    let output: [UInt8]
-    do { (termination, output) = try ssh.capture() } catch { throw CommandFailure(.failure, "cannot run \(error)") }
-    guard termination == .exited(0) else {
-        throw CommandFailure(
-            .failure, "command failed on \(host): \(command)",
-            advice: "Check that you can log in without a password: ssh \(sshDestination(host))")
-    }
-    return String(decoding: output, as: UTF8.self)
-}
-
-/// Returns the SSH process that runs `command` on `host`, without starting it.
-func sshProcess(to host: String, options: [String], _ command: String) throws(CommandFailure) -> Subprocess {
-    guard !host.hasPrefix("-"), !host.contains(where: { $0.isWhitespace || $0 == "'" }) else {
-        throw .usage("\"\(host)\" is not a valid host name")
-    }
-    var ssh = Subprocess("ssh", options + [sshDestination(host), command])
-    ssh.searchesPath = true
-    return ssh
-}
-
-/// Returns `USER@HOST`. The user is root unless `host` already names one.
-func sshDestination(_ host: String) -> String { host.contains("@") ? host : "root@\(host)" }
