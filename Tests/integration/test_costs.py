@@ -6,8 +6,14 @@ import pytest
 
 from harness.lab import eventually
 
-SERVER = """import http.server, os, ssl, sys, time
+SERVER = """import http.server, os, socket, ssl, struct, sys, time
 port = int(sys.argv[1])
+if port == 8023:
+    with socket.create_server(("", port)) as server, open(f"/run/connections.{port}", "a") as file:
+        server.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        while True:
+            server.accept()[0].close()  # resets the connection
+            print(file=file, flush=True)
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     def setup(self):
@@ -24,7 +30,7 @@ if port == 8443:
     server.socket = context.wrap_socket(server.socket, server_side=True)
 server.serve_forever()
 """
-CHECKS = {8080: "http://localhost:8080/", 8443: "https://localhost:8443/", 8022: "tcp://localhost:8022"}
+CHECKS = {8080: "http://localhost:8080/", 8443: "https://localhost:8443/", 8022: "tcp://localhost:8022", 8023: "tcp://localhost:8023"}
 WORKER = "$(pgrep -x lockstep-checks)"
 
 
@@ -57,12 +63,18 @@ def test_check_worker_can_be_killed_or_paused_without_harm(start_lab, faults):
         await_checks(CHECKS, 2)
     assert host.sh("pgrep -f '^/usr/bin/python3 /usr/local/bin/server'") == processes and host.status().find("failures/failure") is None
 
+    # Checks resume when a missing libcurl is installed.
+    host.sh(f"mkdir /saved; cd /usr/lib/*-linux-gnu; mv libcurl*.so.4 /saved; kill {WORKER}")
+    eventually(lambda: "libcurl" in host.sh("crm status"), "the warning")
+    host.sh("mv /saved/* /usr/lib/*-linux-gnu")
+    await_checks(CHECKS, 2)
+
     # A check that hangs delays no other, and counts when its time is up.
     host.sh("crm --wait resource meta app8080 set health-timeout 1h; sleep 1; touch /run/hang.8080")
     await_checks([8443, 8022], 5)
     host.sh("touch /run/hang.8443")
     eventually(lambda: "the health check failed" in host.sh("crm status"), "the failure")
-    host.sh("rm /run/hang.*; crm --wait resource stop app8080 app8443 app8022")
+    host.sh("rm /run/hang.*; crm --wait resource stop app8080 app8443 app8022 app8023")
     eventually(lambda: host.run("pgrep", "-x", "lockstep-checks").returncode == 1, "the worker to end")
 
 
@@ -85,5 +97,21 @@ def test_status_and_metadata_follow_changes(pair):
 
     host.sh(f"sed -i '2i [ $1 != meta-data ] || touch /run/read.ocf' {agent}")
     eventually(lambda: host.run("test", "-e", "/run/read.ocf").returncode == 0, "the metadata to be read again")
-    host.sh("truncate -s 2G /var/log/p.log; crm check survive || true")
+    host.sh("for n in $(seq 101); do cibsecret -C set gone$n password secret; done")
+    host.sh("crm --wait resource stop p; truncate -s 2G /var/log/p.log; crm check survive || true")
     eventually(lambda: "n1 has 2048 MB in /var/log/p.log" in status()[0], "the warning about the log")
+    assert "the secrets of 101 deleted resources" in status()[0]
+
+
+def test_large_change_keeps_concurrent_and_hidden_objects(pair):
+    host = pair.hosts[0]
+    pair.configure("""primitive d ocf:pacemaker:Dummy
+                      location hidden d 1: n1
+                      role placing read cib write type:constraints deny ref:hidden
+                      acl_target alice placing
+                      property enable-acl=true""")
+    many = "seq -f 'location {}%g d 1: n1' 250".format
+    host.sh(f"useradd -g haclient alice; ({many('a')}; sleep 2; crm configure location other d 1: n1 >&2; echo commit) | crm configure")
+    assert host.run("sh", "-c", f"{many('b')} | crm configure load update -", user="alice").returncode == 0
+    host.sh(f"{many('c')} | crm configure load update -")
+    assert host.sh("cibadmin -Q -o constraints").count('rsc="d"') == 752

@@ -23,20 +23,27 @@ LATE_SONAMES("libcurl.so.4", "libcurl-gnutls.so.4")
 
 LATE_OPTIONAL(lockstep_load_curl, FUNCTIONS)
 
+/// A variadic function cannot be forwarded like the others. Looking it up costs more than calling it.
+static __typeof__(&curl_easy_setopt) set_option(void) {
+    static _Atomic(__typeof__(&curl_easy_setopt)) known;
+    if (known == NULL) known = LATE_ADDRESS(soname(), curl_easy_setopt);
+    return known;
+}
+
 CURLcode lockstep_curl_set_number(CURL *handle, CURLoption option, long value) {
-    return LATE_ADDRESS(soname(), curl_easy_setopt)(handle, option, value);
+    return set_option()(handle, option, value);
 }
 
 CURLcode lockstep_curl_set_pointer(CURL *handle, CURLoption option, const void *value) {
-    return LATE_ADDRESS(soname(), curl_easy_setopt)(handle, option, value);
+    return set_option()(handle, option, value);
 }
 
 CURLcode lockstep_curl_set_callback(CURL *handle, CURLoption option, curl_write_callback value) {
-    return LATE_ADDRESS(soname(), curl_easy_setopt)(handle, option, value);
+    return set_option()(handle, option, value);
 }
 
-long lockstep_curl_status(CURL *handle) {
-    long status = 0;
-    LATE_ADDRESS(soname(), curl_easy_getinfo)(handle, CURLINFO_RESPONSE_CODE, &status);
-    return status;
+long lockstep_curl_number(CURL *handle, CURLINFO which) {
+    long number = 0;
+    LATE_ADDRESS(soname(), curl_easy_getinfo)(handle, which, &number);
+    return number;
 }

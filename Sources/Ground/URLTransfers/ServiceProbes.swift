@@ -1,4 +1,5 @@
 internal import CCurl
+internal import Glibc
 
 /// Tests whether network services answer, any number at a time on one thread. Each test makes a new connection, as a
 /// client would.
@@ -25,8 +26,8 @@ package final class ServiceProbes<Key> {
         curl_multi_cleanup(multi)
     }
 
-    /// The keys of the tests that have not ended.
-    package var keys: [Key] { running.values.map(\.key) }
+    /// Whether all tests have ended.
+    package var isIdle: Bool { running.isEmpty }
 
     /// Begins a test.
     ///
@@ -61,7 +62,11 @@ package final class ServiceProbes<Key> {
             do {
                 let (status, body) = try probe.transfer.response(after: message.data.result)
                 ended.append((probe.key, probe.onlyConnects ? nil : Self.problem(status: status, body: body)))
-            } catch { ended.append((probe.key, error.description)) }
+            } catch {
+                // A server can accept a connection and reset it before libcurl has looked.
+                let wasAccepted = lockstep_curl_number(probe.transfer.handle, CURLINFO_OS_ERRNO) == ECONNRESET
+                ended.append((probe.key, probe.onlyConnects && wasAccepted ? nil : error.description))
+            }
             curl_multi_remove_handle(multi, probe.transfer.handle)
             withExtendedLifetime(probe.transfer) {}
         }

@@ -86,7 +86,7 @@ final class Transfer {
             let text = explanation.pointee == 0 ? curl_easy_strerror(result) : UnsafePointer(explanation)
             throw TransferFailure(description: text.map { String(cString: $0) } ?? "error \(result.rawValue)")
         }
-        return (lockstep_curl_status(handle), received)
+        return (lockstep_curl_number(handle, CURLINFO_RESPONSE_CODE), received)
     }
 
     private func note(_ result: CURLcode) {

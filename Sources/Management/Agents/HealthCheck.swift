@@ -26,7 +26,7 @@ package struct HealthCheck: Sendable, Equatable {
             } else {
                 let place = text.dropFirst("tcp://".count)
                 guard text.hasPrefix("tcp://"), let colon = place.lastIndex(of: ":"), colon > place.startIndex,
-                    let port = UInt16(place[colon...].dropFirst()), port > 0
+                    let port = UInt16(place[colon...].dropFirst()), port > 0, !place.contains(where: "/?#@".contains)
                 else { return nil }
                 let host = place[..<colon].filter { $0 != "[" && $0 != "]" }
                 self = .url("tcp://\(host.contains(":") ? "[\(host)]" : host):\(port)")

@@ -12,6 +12,8 @@ struct MetadataCache: Sendable {
     private var entries: [AgentReference: Entry] = [:]
     /// The files from which the entries were read.
     private var programs: [AgentReference: ProgramVersion] = [:]
+    /// The agents whose last read has failed, even if older metadata is known.
+    private var failed: Set<AgentReference> = []
     private var held: [AgentReference: [OperationResult]] = [:]
 
     subscript(_ agent: AgentReference) -> AgentMetadata? {
@@ -22,11 +24,7 @@ struct MetadataCache: Sendable {
     /// Whether the agent's metadata should be read for this request. Metadata is read when an agent runs its first
     /// operation. If that read fails, it is tried again at each start operation.
     func isWanted(for request: OperationRequest) -> Bool {
-        switch entries[request.agent] {
-        case nil: true
-        case .unavailable: request.operation == "start"
-        case .fetching, .known: false
-        }
+        entries[request.agent] == nil || request.operation == "start" && failed.contains(request.agent)
     }
 
     /// Returns whether a run of an agent shows that its file has changed since its metadata was read.
@@ -37,6 +35,7 @@ struct MetadataCache: Sendable {
     /// Metadata that is known stays in use until it has been read again.
     mutating func fetchBegan(_ agent: AgentReference) {
         programs[agent] = nil
+        failed.remove(agent)
         if self[agent] == nil { entries[agent] = .fetching }
     }
 
@@ -54,6 +53,8 @@ struct MetadataCache: Sendable {
         if self[agent] == nil { entries[agent] = .unavailable }
         if outcome.ending == .exited(0), let metadata = try? AgentMetadata(parsing: outcome.output) {
             entries[agent] = .known(metadata)
+        } else {
+            failed.insert(agent)
         }
         return held.removeValue(forKey: agent) ?? []
     }

@@ -40,7 +40,7 @@ struct FenceAgentMetadataCache: Sendable {
     mutating func store(_ outcome: AgentOutcome, of run: AgentRunID) -> Bool {
         guard let agent = entries.first(where: { $1.run == run })?.key else { return false }
         let metadata = outcome.ending == .exited(0) ? try? AgentMetadata(parsing: outcome.output) : nil
-        entries[agent] = Entry(metadata: metadata ?? self[agent], program: outcome.program)
+        entries[agent] = Entry(metadata: metadata ?? self[agent], program: outcome.program, isOutdated: metadata == nil)
         return true
     }
 }

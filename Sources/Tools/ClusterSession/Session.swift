@@ -3,6 +3,7 @@ package import ClusterClient
 package import ClusterTypes
 package import CommandLineSupport
 package import ConfigurationLanguage
+internal import Glibc
 package import Supervision
 package import ToolReports
 internal import XMLTree
@@ -226,7 +227,7 @@ extension Session {
         try checkChangedAddresses(draft)
         try reportImpact(draft, consequences)
         invalidateCachedCIB()
-        try changeWithRollback(plan.operations, expecting: plan.needsSameVersion ? draft.base.version : nil)
+        try send(plan, of: draft)
         for text in RootPower.warnings(from: draft.base.root, to: draft.edited) { once(text, console.warning) }
         if !checks {
             // Report only the problems that this change introduces.
@@ -236,6 +237,19 @@ extension Session {
         }
         try waitIfAsked()
         try requireNoFailedStart(after: draft, self)
+    }
+
+    private func send(_ plan: DraftPlan, of draft: ConfigurationDraft) throws(CommandFailure) {
+        // Every member searches a section for each edit, so replacing it is faster than making many. That fails if the
+        // configuration has changed in the meantime, and is only right for a user who sees all of it.
+        if plan.operations.count > 200, geteuid() == 0 {
+            do {
+                return try changeWithRollback(draft.plan(editLimit: 200).operations, expecting: draft.base.version)
+            } catch {
+                guard [.outdated, .insufficientPrivileges].contains(error.code) else { throw error }
+            }
+        }
+        try changeWithRollback(plan.operations, expecting: plan.needsSameVersion ? draft.base.version : nil)
     }
 
     /// Sends a raw CIB operation to the cluster.

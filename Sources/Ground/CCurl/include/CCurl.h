@@ -12,5 +12,5 @@ CURLcode lockstep_curl_set_number(CURL *handle, CURLoption option, long value);
 CURLcode lockstep_curl_set_pointer(CURL *handle, CURLoption option, const void *value);
 /// For CURLOPT_READFUNCTION and CURLOPT_WRITEFUNCTION, whose callbacks have the same type.
 CURLcode lockstep_curl_set_callback(CURL *handle, CURLoption option, curl_write_callback value);
-/// Returns the last HTTP or SMTP status that was received, or 0.
-long lockstep_curl_status(CURL *handle);
+/// Returns a value of type `long` that `curl_easy_getinfo` knows, or 0.
+long lockstep_curl_number(CURL *handle, CURLINFO which);

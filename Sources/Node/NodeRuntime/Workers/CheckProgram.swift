@@ -24,6 +24,8 @@ struct CheckProgram {
     private var replies: [UInt8] = []
     /// For how long the process was paused, starved or blocked while it had attempts to attend to.
     private var lostTime = Duration.zero
+    /// Among the attempts since the process was last idle.
+    private var shortestTimeout: Duration?
 
     /// Returns the exit status.
     static func run() -> Int32 {
@@ -53,7 +55,8 @@ struct CheckProgram {
         var lastLook = Instant.now()
         while true {
             // Short waits show whether the process runs.
-            let wait = probes?.keys.map { $0.timeout / 8 }.min()
+            if probes?.isIdle != false { shortestTimeout = nil }
+            let wait = shortestTimeout.map { $0 / 8 }
             if let wait {
                 probes?.wait(atMost: wait, orFor: STDIN_FILENO)
             } else {
@@ -82,6 +85,7 @@ struct CheckProgram {
         while let frame = try reader.next() {
             var request = ByteReader(frame.content[...])
             let timeout = Duration.milliseconds(try request.read(UInt32.self))
+            shortestTimeout = min(shortestTimeout ?? timeout, timeout)
             do throws(TransferFailure) {
                 try probes.get().add(
                     String(decoding: frame.content.dropFirst(4), as: UTF8.self), timeout: timeout,

@@ -97,7 +97,10 @@ final class CheckWorker<Key: Hashable> {
                 key,
                 hasPassed ? AgentOutcome(.exited(0)) : AgentOutcome(.exited(1), errorOutput: "ocf-exit-reason:" + text))
         case .interrupted: schedule(key, after: .zero)
-        case .failed: finish(key, AgentOutcome(.notStarted(.refused(text)), errorOutput: text))
+        case .failed:
+            finish(key, AgentOutcome(.notStarted(.refused(text)), errorOutput: text))
+            // A new process looks for libcurl again.
+            if attempts.isEmpty { process.take()?.close() }
         case .check, .compute, .computed: replace("it sent an invalid reply")
         }
     }

@@ -1,7 +1,9 @@
 internal import APIMessages
 internal import Agents
 internal import CIBReading
+internal import ClusterConfiguration
 internal import ClusterSession
+internal import ClusterStore
 internal import Glibc
 internal import PostgreSQLAgent
 internal import SystemAccess
@@ -16,6 +18,7 @@ extension NodeFinding.Kind {
 struct GrowingFiles {
     private static let logLimit: UInt64 = 1 << 30
     private static let limit: UInt64 = 100 << 20
+    private static let secretLimit = 100
 
     let session: Session
     let node: NodeView
@@ -28,7 +31,7 @@ struct GrowingFiles {
                 NodeFinding(subject: id, kind: .largeFiles, detail: "has \(size.sizeText) in \(path). \(advice)"))
         }
         for primitive in primitives
-        where node.active.contains(primitive.id) && AgentReference(of: primitive.element) == .process {
+        where AgentReference(of: primitive.element) == .process {
             guard case .file(let path, _) = NodeLog(session).output(of: primitive, instance: primitive.id, node),
                 let file = try? PinnedPath.lookUp(path)
             else { continue }
@@ -44,7 +47,19 @@ struct GrowingFiles {
         report(
             replaced, size(of: replaced), over: Self.limit, of: "",
             "Delete the copies of replaced files that you no longer need")
-        return found
+        return found + unusedSecrets
+    }
+
+    /// The secrets of a deleted resource are kept, so that the deletion can be undone.
+    private var unusedSecrets: [NodeFinding] {
+        let path = NodeDirectory(root: session.root).secrets
+        var owners = Set(SecretDirectory(path: path).all().filter { $0.value != nil }.map(\.resource))
+        guard owners.count > Self.secretLimit else { return [] }
+        node.committed.configuration.forEachDescendant { owners.remove($0.id ?? "") }
+        let detail =
+            "keeps the secrets of \(owners.count) deleted resources in \(path). "
+            + "To delete one, run: cibsecret -C delete RESOURCE PARAMETER"
+        return owners.count > Self.secretLimit ? [NodeFinding(subject: "", kind: .largeFiles, detail: detail)] : []
     }
 
     private func size(of path: String) -> UInt64 {

@@ -9,15 +9,14 @@ package struct DraftPlan: Sendable, Equatable {
 }
 
 extension ConfigurationDraft {
-    /// Every member searches the section for each edit, so more than this are sent as one replacement.
-    private static let editLimit = 200
-
     /// The smallest set of edits, which preserves concurrent changes to other objects.
-    package var plan: DraftPlan {
+    package var plan: DraftPlan { plan(editLimit: .max) }
+
+    /// A plan that replaces a section if it would need more than `editLimit` edits.
+    package func plan(editLimit: Int) -> DraftPlan {
         var plan = DraftPlan(operations: [], needsSameVersion: false)
         // A user whose ACLs hide the version cannot name it in a request.
-        let knowsVersion = base.root["epoch"] != nil
-        plan.needsSameVersion = replaysSavedState && isChanged && knowsVersion
+        plan.needsSameVersion = replaysSavedState && isChanged && base.root["epoch"] != nil
         let old = base.configuration
         for section in configuration.children {
             guard let before = old.child(section.name) else {
@@ -25,7 +24,7 @@ extension ConfigurationDraft {
                 continue
             }
             guard before != section else { continue }
-            if let edits = Self.edits(from: before, to: section), edits.count <= Self.editLimit || !knowsVersion {
+            if let edits = Self.edits(from: before, to: section), edits.count <= editLimit {
                 plan.operations += edits
             } else {
                 plan.operations.append(.replace(section, in: .section(.configuration)))

@@ -47,7 +47,8 @@ extension ExecutorHarness {
 
 @Suite struct HealthCheckTests {
     @Test(arguments: [
-        "localhost:8080/health", "htp://localhost", "http://", "tcp://localhost", "tcp://:80", "tcp://a:0", "curl x",
+        "localhost:8080/health", "htp://localhost", "http://", "tcp://localhost", "tcp://:80", "tcp://a:0",
+        "tcp://a/b:80", "curl x",
     ])
     func misspelledCheckIsInvalid(text: String) { #expect(HealthCheck.Target(text) == nil) }
 
