@@ -36,6 +36,8 @@ package final class Session {
     /// Whether commands tell the user which resources a change will stop or move. Callers that calculate this
     /// themselves, such as the web UI, turn it off.
     package var reportsImpact = true
+    /// Receives those effects instead of the console.
+    package var impactReader: ((ChangeImpact) -> Void)?
     /// Whether a change was made that `--confirm-within` can roll back.
     package var hasUnconfirmedChange = false
     /// The messages that the current command has printed, so that retrying after a version conflict does not repeat

@@ -9,6 +9,8 @@ package struct CIBProblem: Sendable, Equatable, CustomStringConvertible {
     package var origin = ""
     /// Whether the problem makes the configuration fail verification. Other problems are only logged.
     package var isFault = true
+    /// Whether a tag has an unknown member. That is only a warning, because newer schemas allow it.
+    package var isUnknownTagMember = false
 
     package var severity: Severity
     package var message: String

@@ -79,9 +79,11 @@ struct ReferenceCheck {
         case "obj_ref":
             // Whether this is an error depends on the schema version, which is checked elsewhere.
             if let id = element.id, index.elements[id] == nil, !index.nodeNames.contains(NodeName(id)) {
-                return CIBProblem(
+                var problem = CIBProblem(
                     .warning, "a tag refers to id=\"\(id)\", which does not exist", line: Int(element.line),
                     elementID: element.id)
+                problem.isUnknownTagMember = true
+                return problem
             }
         case "role":
             if let id = element.id, index.elements[id] != "acl_role" {

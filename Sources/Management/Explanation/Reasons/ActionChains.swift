@@ -26,12 +26,12 @@ extension Reasoning {
     private func rootReason(_ action: Ledger.Action) -> String? {
         let owner = action.resource.map { $0 == index ? "Its" : "\(cluster.name($0))'s" } ?? "Its"
         switch action.reason {
-        case "resource definition change":
+        case .definitionChanged:
             return "\(owner) parameters or operations have changed since it was started."
-        case "node availability":
+        case .noNodeAvailable:
             return "\(action.resource.map { $0 == index ? "It" : cluster.name($0) } ?? "It") cannot run on any node."
-        case let reason?:
-            return reason.hasPrefix("required ") || reason.hasPrefix("unrunnable ") ? nil : capitalized(reason) + "."
+        case .required, .unrunnable: return nil
+        case let reason?: return capitalized(reason.description) + "."
         case nil:
             guard let owner = action.resource, owner != index else { return nil }
             let parts = cluster.ledger.resources[owner].kind == .primitive ? [owner] : cluster.leaves(of: owner)
@@ -60,10 +60,10 @@ extension Reasoning {
 
     private func unrunnableReason(_ action: Ledger.Action) -> String? {
         switch action.reason {
-        case "no quorum":
+        case .noQuorum:
             return "This partition has no quorum (no-quorum-policy=\(cluster.ledger.cluster.quorumPolicy))."
-        case "quorum freeze": return "This partition has no quorum (no-quorum-policy=freeze)."
-        case "restart backoff": return "The start is delayed, because the resource keeps failing soon after it starts."
+        case .quorumFreeze: return "This partition has no quorum (no-quorum-policy=freeze)."
+        case .restartBackoff: return "The start is delayed, because the resource keeps failing soon after it starts."
         default: break
         }
         if let resource = action.resource {

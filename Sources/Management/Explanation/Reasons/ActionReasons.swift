@@ -173,7 +173,7 @@ extension Reasoning {
         }
         guard result.isEmpty else { return result }
         if let agent = cluster.actions(of: index, "delete").map({ cluster.ledger.actions[$0] }).first(where: {
-            $0.reason == RequiredActionReason.agentChanged.rawValue
+            $0.reason == .housekeeping(.agentChanged)
         }) {
             let place = agent.node.map { " on \(cluster.nodeName($0))" } ?? ""
             return ["Its resource agent has changed since it was started\(place)."]

@@ -41,7 +41,7 @@ extension Reasoning {
     }
 
     private func why(_ action: Ledger.Action) -> String {
-        guard let reason = action.reason.flatMap(RequiredActionReason.init(rawValue:)) else {
+        guard case .housekeeping(let reason) = action.reason else {
             return action.interval > 0 && action.task != "cancel" ? monitorReason(action) : ""
         }
         switch reason {

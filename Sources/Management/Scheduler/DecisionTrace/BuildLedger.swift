@@ -96,7 +96,7 @@ extension PlanReader {
             node: action.node?.int, isRequired: !action.flags.contains(.optional),
             isRunnable: action.flags.contains(.runnable), isInGraph: action.flags.contains(.inGraph),
             isPseudo: action.flags.contains(.pseudo),
-            reason: action.reason ?? (recorder.changes.contains(index) ? "resource definition change" : nil),
+            reason: action.reason ?? (recorder.changes.contains(index) ? .definitionChanged : nil),
             detail: action.metaValue("stonith_action") ?? action.cancelledTask.map { shared.name(of: $0) },
             requiredBy: other(.optional),
             blockedBy: other(.runnable), unmigratableBy: other(.migratable))

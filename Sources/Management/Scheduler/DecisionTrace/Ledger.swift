@@ -115,9 +115,8 @@ package struct Ledger: Sendable {
         package var isRunnable: Bool
         package var isInGraph: Bool
         package var isPseudo: Bool
-        /// Why the action is scheduled or blocked, or `nil` if no reason was recorded. The text is either the "due to"
-        /// phrase of the transition summary or the raw value of a `RequiredActionReason`.
-        package var reason: String?
+        /// Why the action is scheduled or blocked, or `nil` if no reason was recorded.
+        package var reason: ActionReason?
         /// For a fencing action, its type: `reboot`, `off` or `on`. For a `cancel` action, the name of the operation to
         /// cancel. Otherwise `nil`.
         package var detail: String?

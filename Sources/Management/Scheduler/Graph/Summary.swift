@@ -17,7 +17,7 @@ extension PlanReader {
             }
             var name = state.nodes[node].name
             if let launcher = state.guestLauncher(of: node) { name += " (resource: \(state.resources[launcher].id))" }
-            summary.addNode(what, name, action.reason)
+            summary.addNode(what, name, action.reason?.description)
         }
         for resource in placement.topLevel { summarize(resource, &summary) }
         return TransitionSummary(lines: summary.lines, elements: summary.elements)
@@ -52,7 +52,8 @@ extension PlanReader {
             guard let action else { return }
             summary.add(
                 what, resource.id, details(working, from, to), detailAttributes(working, from, to),
-                plan.actions[reason ?? action].reason, isRunnable: plan.actions[action].flags.contains(.runnable))
+                plan.actions[reason ?? action].reason?.description,
+                isRunnable: plan.actions[action].flags.contains(.runnable))
         }
         func isRequired(_ action: ActionIndex?) -> Bool {
             action.map { !plan.actions[$0].flags.contains(.optional) } ?? false

@@ -128,7 +128,7 @@ struct Action: Sendable {
     var node: NodeIndex?
     var flags: Flags
     var needs = ActionRequirement.nothing
-    var reason: String?
+    var reason: ActionReason?
     var priority = Score.zero
     /// The index of the operation's meta-attributes in the `SharedPhaseState.operationMeta` cache, or a negative value
     /// if there are none.

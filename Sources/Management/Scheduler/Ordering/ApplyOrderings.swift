@@ -85,12 +85,14 @@ extension Planner {
             guard colocation.score.isInfinite, isStart || colocation.primaryRole == .promoted else { continue }
             let task: Task = colocation.dependentRole == .promoted ? .promote : .start
             block(
-                colocation.dependent, task, because: "colocation with \(state.resources[actionResource].id)", by: action
+                colocation.dependent, task, because: .colocation(with: state.resources[actionResource].id), by: action
             )
         }
     }
 
-    private mutating func block(_ index: ResourceIndex, _ task: Task, because reason: String, by cause: ActionIndex) {
+    private mutating func block(
+        _ index: ResourceIndex, _ task: Task, because reason: ActionReason, by cause: ActionIndex
+    ) {
         for action in plan.actions(of: index)
         where plan.actions[action].flags.contains(.runnable) && plan.actions[action].task == task {
             plan.actions[action].flags.remove(.runnable)

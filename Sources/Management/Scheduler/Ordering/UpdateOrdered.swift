@@ -133,9 +133,11 @@ extension Planner {
         guard plan.actions[action].resource != plan.actions[other].resource, plan.actions[action].reason == nil else {
             return
         }
-        let change = flag == .runnable ? "unrunnable" : flag == .migratable ? "unmigrateable" : "required"
-        let owner = plan.actions[other].resource.map { " " + state.resources[$0].id } ?? ""
-        plan.actions[action].reason = "\(change)\(owner) \(shared.name(of: plan.actions[other].task))"
+        let owner = plan.actions[other].resource.map { state.resources[$0].id + " " } ?? ""
+        let cause = owner + shared.name(of: plan.actions[other].task)
+        plan.actions[action].reason =
+            flag == .runnable
+            ? .unrunnable(action: cause) : flag == .migratable ? .unmigratable(action: cause) : .required(action: cause)
     }
 
     private mutating func applyAsymmetric(_ first: ActionIndex, _ then: ActionIndex) {

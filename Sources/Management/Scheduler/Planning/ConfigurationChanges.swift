@@ -142,7 +142,7 @@ extension Planner {
             return
         }
         let delete = action(index, ActionKey(.delete), .delete, on: node, optional: false)
-        setReason(delete, reason.rawValue)
+        setReason(delete, .housekeeping(reason))
         order(index, .stop, index, .delete, .ordered)
         order(index, .delete, index, .start, .ordered)
     }
@@ -173,7 +173,7 @@ extension Planner {
                 let recurring = action(
                     index, ActionKey(effective, interval: interval), effective, on: node, optional: true)
                 plan.actions[recurring].flags.insert(.reschedule)
-                setReason(recurring, RequiredActionReason.operationChanged.rawValue)
+                setReason(recurring, .housekeeping(.operationChanged))
             } else if element["op-restart-digest"] != nil {
                 triggerUnfencing(index, on: node, because: "Device parameters changed (reload)")
                 planReload(index, on: node)
@@ -192,7 +192,7 @@ extension Planner {
 
     private mutating func forceRestart(_ index: ResourceIndex, _ task: Task, _ interval: UInt32, on node: NodeIndex) {
         let required = action(index, ActionKey(task, interval: interval), task, on: nil, optional: false)
-        setReason(required, "resource definition change", overwriting: true)
+        setReason(required, .definitionChanged, overwriting: true)
         shared.ledger?.noteChange(required)
         triggerUnfencing(index, on: node, because: "Device parameters changed")
     }
@@ -206,7 +206,7 @@ extension Planner {
         }
         plan.reloads.insert(index)
         let reload = action(index, ActionKey(.reloadAgent), .reloadAgent, on: node, optional: false)
-        setReason(reload, "resource definition change")
+        setReason(reload, .definitionChanged)
         addOrdering(end(reload), end(index, .stop), [.ordered, .thenCancelsFirst])
         addOrdering(end(reload), end(index, .demote), [.ordered, .thenCancelsFirst])
     }

@@ -29,7 +29,7 @@ extension Planner {
             state.options.delayedStarts.contains(state.resources[resource], on: state.nodes[node])
         {
             plan.actions[index].flags.remove(.runnable)
-            plan.actions[index].reason = "restart backoff"
+            plan.actions[index].reason = .restartBackoff
         }
         return index
     }
@@ -140,14 +140,14 @@ extension Planner {
         switch policy {
         case .stop:
             plan.actions[index].flags.remove(.runnable)
-            plan.actions[index].reason = "no quorum"
+            plan.actions[index].reason = .noQuorum
         case .freeze:
             let working = placement[resource]
             if !isActive(resource, all: true) || working.nextRole > working.currentRole
                 || mayRunInOtherPartition(resource)
             {
                 plan.actions[index].flags.remove(.runnable)
-                plan.actions[index].reason = "quorum freeze"
+                plan.actions[index].reason = .quorumFreeze
             }
         case .ignore, .demote, .fence: plan.actions[index].flags.insert(.runnable)
         }
@@ -163,7 +163,7 @@ extension Planner {
     }
 
     /// Sets an action's reason. An existing reason is kept unless `overwriting` is true.
-    mutating func setReason(_ action: ActionIndex, _ reason: String?, overwriting: Bool = false) {
+    mutating func setReason(_ action: ActionIndex, _ reason: ActionReason?, overwriting: Bool = false) {
         if plan.actions[action].reason == nil || overwriting { plan.actions[action].reason = reason }
     }
 }
@@ -202,12 +202,8 @@ extension Planner {
         {
             plan.actions[index].setMeta("priority-fencing-delay", String(priorityDelay(of: node)))
         }
-        if !isOptional, canFence(node) {
-            plan.actions[index].flags.remove(.optional)
-            setReason(index, reason)
-        } else if let reason {
-            setReason(index, reason)
-        }
+        if !isOptional, canFence(node) { plan.actions[index].flags.remove(.optional) }
+        setReason(index, reason.map(ActionReason.fencing))
         return index
     }
 

@@ -192,9 +192,9 @@ extension Planner {
             let flags = state.resources[index].flags
             let working = placement[index]
             if placement[index].assignedNode == nil {
-                setReason(stop, "node availability", overwriting: true)
+                setReason(stop, .noNodeAvailable, overwriting: true)
             } else if working.flags.contains(.restarting), working.flags.contains(.stopUnexpected) {
-                setReason(stop, "being multiply active", overwriting: true)
+                setReason(stop, .multiplyActive, overwriting: true)
             }
             if !working.flags.contains(.managed) { plan.actions[stop].flags.remove(.runnable) }
             if flags.contains(.needsUnfencing) {

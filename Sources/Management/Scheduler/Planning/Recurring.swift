@@ -172,7 +172,7 @@ extension Planner {
     ) -> ActionIndex {
         let cancel = action(index, ActionKey(task, interval: interval), .cancel, on: node, optional: false)
         plan.actions[cancel].task = .cancel
-        setReason(cancel, reason.rawValue)
+        setReason(cancel, .housekeeping(reason))
         plan.actions[cancel].cancelledTask = task
         plan.actions[cancel].setMeta("operation", shared.name(of: task))
         plan.actions[cancel].setMeta("interval", String(interval))

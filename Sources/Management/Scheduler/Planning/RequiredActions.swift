@@ -20,7 +20,7 @@ extension Planner {
             }
         case .clearHistory(let resource, let node):
             let clear = action(resource, ActionKey(.clearHistory), .clearHistory, on: node, optional: false)
-            setReason(clear, RequiredActionReason.lockEnded.rawValue)
+            setReason(clear, .housekeeping(.lockEnded))
         case .minimumRunnableGate(let name, let minimum):
             plan.actions[pseudoAction(named: shared.name(of: name))].requiredRunnable = Int32(clamping: minimum)
         case .unfence(let node): _ = fencingAction(on: node, "on", optional: true, because: nil)
@@ -37,7 +37,7 @@ extension Planner {
         -> ActionIndex
     {
         let clear = action(index, ActionKey(.clearFailCount), .clearFailCount, on: node, optional: false)
-        setReason(clear, reason.rawValue)
+        setReason(clear, .housekeeping(reason))
         plan.actions[clear].setMeta("op_no_wait", "true")
         return clear
     }

@@ -55,7 +55,7 @@ final class Inspection {
                 {
                     found.append(NodeFinding(subject: primitive.id, kind: .unhealthy, detail: printable(problem)))
                 }
-                found += readiness.findings(about: primitive, budget: &budget)
+                found += readiness.findings(about: primitive, advises: true, budget: &budget)
             } else {
                 found =
                     addresses.finding(about: primitive).map { [$0] }

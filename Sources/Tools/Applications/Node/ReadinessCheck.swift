@@ -71,10 +71,16 @@ struct ReadinessCheck {
     }
 
     /// Returns what Lockstep can tell about a primitive without calling its agent.
-    func findings(about primitive: ConfiguredPrimitive, budget: inout Int) -> [NodeFinding] {
+    ///
+    /// - Parameter advises: Whether to add what a user of `crm protect` can do about it.
+    func findings(about primitive: ConfiguredPrimitive, advises: Bool = false, budget: inout Int) -> [NodeFinding] {
         let paths = node.reader.requiredFiles(of: primitive).filter(isLocal)
-        var problems = paths.filter { !fileExists($0) }.map { "\($0) does not exist" }
-        problems += paths.compactMap(RequiredFile.refusal)
+        var problems = paths.filter { !fileExists($0) }.map {
+            Lack(
+                "\($0) does not exist",
+                remedy: "Create it there, or run this command with --copy-files on a node that has it")
+        }
+        problems += paths.compactMap(RequiredFile.refusal).map { Lack($0) }
         if let agent = AgentReference(of: primitive.element), agent != .remoteConnection,
             let problem = problem(of: agent, primitive, budget: &budget)
         {
@@ -92,10 +98,14 @@ struct ReadinessCheck {
         if !problems.isEmpty, !awaitsOthers, prerequisites.absent(for: primitive).contains(where: mayProvideAnything) {
             var cautious = self
             cautious.awaitsOthers = true
-            return cautious.findings(about: primitive, budget: &budget)
+            return cautious.findings(about: primitive, advises: advises, budget: &budget)
         }
         return (isInvalid ? [ignored] : [])
-            + problems.map { NodeFinding(subject: primitive.id, kind: .notReady, detail: printable($0)) }
+            + problems.map {
+                NodeFinding(
+                    subject: primitive.id, kind: .notReady,
+                    detail: printable($0.text) + (advises ? ". " + $0.remedy : ""))
+            }
             + RequiredFile.all(under: paths).map { $0.finding(about: primitive.id) }
     }
 
@@ -168,18 +178,18 @@ struct ReadinessCheck {
         return !awaitsOthers || !path.hasPrefix("/") || Self.systemDirectories.contains { isPath(path, within: $0) }
     }
 
-    private func problem(of agent: AgentReference, _ primitive: ConfiguredPrimitive, budget: inout Int) -> String? {
+    private func problem(of agent: AgentReference, _ primitive: ConfiguredPrimitive, budget: inout Int) -> Lack? {
         let isUnit = agent.standard == .systemd || agent.standard == .service && isUnderSystemd
-        guard isUnit || session.agents.isInstalled(agent) else { return "the agent \(agent) is not installed" }
+        guard isUnit || session.agents.isInstalled(agent) else { return Lack("the agent \(agent) is not installed") }
         let parameters = node.parameters(of: primitive)
         if agent == .virtualIP {
             if awaitsOthers { return nil }
             let outcome = VirtualAddress.perform("validate-all", parameters: parameters).outcome
-            return outcome.ending == .exited(ResultCode.notInstalled.rawValue) ? outcome.exitReason : nil
+            return outcome.ending == .exited(ResultCode.notInstalled.rawValue) ? Lack(outcome.exitReason) : nil
         }
         if agent == .process {
             let directory = parameters["directory"].flatMap {
-                !isLocal($0) || fileExists($0) ? nil : "\($0) does not exist"
+                !isLocal($0) || fileExists($0) ? nil : Lack("\($0) does not exist")
             }
             return problem(ofUser: parameters["user"]) ?? directory ?? problem(ofCommand: parameters["command"] ?? "")
         }
@@ -196,13 +206,13 @@ struct ReadinessCheck {
         return problem(ofContainer: parameters["name"] ?? primitive.id, parameters, agent)
     }
 
-    private func problem(ofUser user: String?) -> String? {
+    private func problem(ofUser user: String?) -> Lack? {
         guard let user, UInt32(user) == nil, Account(name: user) == nil else { return nil }
-        return "the user \(user) does not exist"
+        return Lack("the user \(user) does not exist", remedy: "Create the user there")
     }
 
     /// Checks the program of a command line and, if that is an interpreter, its script.
-    private func problem(ofCommand line: String) -> String? {
+    private func problem(ofCommand line: String) -> Lack? {
         let words = line.split(separator: " ").map(String.init).drop { $0 == "exec" || $0.contains("=") }
         func isPlain(_ word: String) -> Bool { !word.contains { "$`'\"\\*?;&|<>(){}~%".contains($0) } }
         guard let program = words.first, isPlain(program), isLocal(program),
@@ -210,19 +220,19 @@ struct ReadinessCheck {
         else { return nil }
         guard findProgram(program) != nil else {
             let isBuiltIn = !program.contains("/") && runShellLine("command -v \"$1\" >/dev/null", program)
-            return isBuiltIn ? nil : "the program \(program) is not installed"
+            return isBuiltIn ? nil : Lack("the program \(program) is not installed")
         }
         guard isInterpreter(program[...]),
             let script = words.dropFirst().first(where: { !$0.hasPrefix("-") }),
             script.hasPrefix("/"), isPlain(script), isLocal(script), !fileExists(script)
         else { return nil }
-        return "\(script) does not exist"
+        return Lack("\(script) does not exist")
     }
 
-    private func problem(ofUnit unit: String) -> String? {
-        guard isUnderSystemd else { return "systemd is not running" }
+    private func problem(ofUnit unit: String) -> Lack? {
+        guard isUnderSystemd else { return Lack("systemd is not running") }
         guard let values = node.units[unit] else { return nil }
-        guard values["LoadState"] == "loaded" else { return unitIsMissing(unit) }
+        guard values["LoadState"] == "loaded" else { return Lack(unitIsMissing(unit)) }
         if values["DynamicUser"] != "yes", let problem = problem(ofUser: values["User"]) { return problem }
         // As in `{ path=/usr/bin/app ; argv[]=/usr/bin/app --port 80 ; ignore_errors=no ; … }`.
         guard ["RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths"].allSatisfy({ values[$0] == nil }),
@@ -233,9 +243,9 @@ struct ReadinessCheck {
         return problem(ofCommand: ([path] + fields[1].split(separator: " ").dropFirst()).joined(separator: " "))
     }
 
-    private func problem(ofContainer name: String, _ parameters: [String: String], _ agent: AgentReference) -> String? {
+    private func problem(ofContainer name: String, _ parameters: [String: String], _ agent: AgentReference) -> Lack? {
         let engine = agent == .container ? "podman" : agent.type
-        guard findProgram(engine) != nil else { return "\(engine) is not installed" }
+        guard findProgram(engine) != nil else { return Lack("\(engine) is not installed") }
         func lacks(_ kind: String, _ object: String) -> Bool {
             guard let answer = systemCommand(engine, [kind, "inspect", "--format={{.Id}}", "--", object]) else {
                 return false
@@ -246,12 +256,28 @@ struct ReadinessCheck {
         if agent == .container ? parameters["image"] == nil : Bool(flagText: parameters["reuse"] ?? "") == true {
             guard lacks("container", name) else { return nil }
             // The stock agent would create it, but without the ports and volumes that it has on the other nodes.
-            if parameters["run_opts"] == nil { return "the container \(name) does not exist" }
+            if parameters["run_opts"] == nil {
+                return Lack(
+                    "the container \(name) does not exist",
+                    remedy:
+                        "As root, create it on every node with the same options, or let the cluster do that with --image"
+                )
+            }
         }
         guard let image = parameters["image"], Bool(flagText: parameters["allow_pull"] ?? "") != true,
             lacks("image", image)
         else { return nil }
-        return "the image \(image) is missing"
+        return Lack("the image \(image) is missing", remedy: "Pull or load it there")
+    }
+}
+
+/// Something that a node lacks.
+private struct Lack {
+    let text: String
+    let remedy: String
+
+    init(_ text: String, remedy: String = "Check the name, or install it there") {
+        (self.text, self.remedy) = (text, remedy)
     }
 }
 

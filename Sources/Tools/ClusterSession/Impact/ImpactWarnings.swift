@@ -57,6 +57,7 @@ extension Session {
         }
         let text = "this " + list(consequences.phrases, last: "and")
         guard printedMessages.insert(text).inserted else { return }
+        if let impactReader { return impactReader(consequences) }
         guard notice == .confirm else {
             return consequences.disablesFencing ? console.warning(text) : console.note(text)
         }

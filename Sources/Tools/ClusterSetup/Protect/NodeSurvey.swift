@@ -56,9 +56,7 @@ struct NodeSurvey {
     /// - Parameter source: The node from which files are about to be copied, so that the others may lack them.
     func problems(copyingFrom source: String?, adoptsAddresses: Bool) -> [String] {
         var found = inspection.details(.obstacle, id)
-        found += inspection.details(.notReady, id).filter { $0.node == source ?? $0.node }.map {
-            ($0, "\($1). \(remedy(for: $1))")
-        }
+        found += inspection.details(.notReady, id).filter { $0.node == source ?? $0.node }
         found += inspection.details(.unhealthy, id).filter { _ in isCheckNew }.map {
             ($0, "\(id) is running, but its health check fails (\($1)). Correct --check, or repair the service")
         }
@@ -87,17 +85,5 @@ struct NodeSurvey {
             + FileDifference.all(in: inspection.findings).map {
                 "\($0.problem). To replace the other nodes' copies with this node's, add --copy-files"
             }
-    }
-
-    private func remedy(for problem: String) -> String {
-        if application.files.contains(where: { problem == "\($0) does not exist" }) {
-            return "Create it there, or run this command with --copy-files on a node that has it"
-        }
-        if problem.hasPrefix("the image") { return "Pull or load it there" }
-        if problem.hasPrefix("the container") {
-            return "As root, create it on every node with the same options, or let the cluster do that with --image"
-        }
-        if problem.hasPrefix("the user") { return "Create the user there" }
-        return "Check the name, or install it there"
     }
 }

@@ -23,8 +23,7 @@ package struct RebasedDraft {
     private static func inconsistencies(in root: XMLElement) -> [String] {
         let problems = (try? CIBDocument(root))?.verify() ?? []
         return problems.filter {
-            // A tag with an unknown member is only a warning, because newer schemas allow it.
-            $0.severity == .error ? $0.elementID != nil || $0.line > 0 : $0.message.hasPrefix("a tag refers to")
+            $0.severity == .error ? $0.elementID != nil || $0.line > 0 : $0.isUnknownTagMember
         }.map(\.message)
     }
 }

@@ -29,9 +29,10 @@ struct WebChange {
         let before = try copy.document()
         // The effects of a cleanup cannot be derived from the resulting CIB, so the command reports them itself.
         session.reportsImpact = action == "cleanup"
+        var effects: [String] = []
+        session.impactReader = { effects += $0.phrases }
         try run(in: session)
         var after = try copy.document()
-        var effects = output.remarks.filter { $0.hasPrefix("this ") }.map { String($0.dropFirst(5)) }
         var graph: JSON?
         if action == "restart" {
             effects +=
@@ -45,7 +46,7 @@ struct WebChange {
             graph = TransitionDiagram(schedule(try session.schedulerInput(after)).graph, title: "").json
         }
         return .object([
-            "does": .strings(effects), "remarks": .strings(output.remarks.filter { !$0.hasPrefix("this ") }),
+            "does": .strings(effects), "remarks": .strings(output.remarks),
             "difference": try SecretMask().difference(from: before, to: after, session), "graph": graph,
             "version": .string(cluster.version.description),
         ])
