@@ -368,7 +368,9 @@ package struct OperationExecutor: Sendable {
         }
         if operation.request.interval > .zero {
             effects.append(
-                .arm(Timer(operation.request.key), after: operation.isTriggered ? .zero : operation.request.interval))
+                .arm(
+                    Timer(operation.request.key),
+                    after: operation.isTriggered ? .zero : operation.request.pause(from: moment.now)))
         }
         return effects
     }
