@@ -101,7 +101,7 @@ package struct ConfigurationFile {
     /// problems are only warnings.
     func agentProblems(of draft: ConfigurationDraft, isNode: Bool, _ session: Session) -> [FileProblem] {
         var found: [FileProblem] = []
-        let (old, installed) = (ResourceTable(draft.base.configuration), session.agents.catalog.agents)
+        let (old, installed) = (ResourceTable(draft.base.configuration), isNode ? [] : session.agents.catalog.agents)
         draft.configuration.child("resources")?.forEachDescendant { element in
             guard let id = element.id, let agent = AgentReference(of: element),
                 old[id].flatMap(AgentReference.init(of:)) != agent,

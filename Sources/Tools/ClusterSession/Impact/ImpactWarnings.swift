@@ -118,7 +118,10 @@ extension Session {
     /// It uses the scheduler's view instead of the configuration alone, because the scheduler still counts a deleted
     /// fence device as long as the device has an operation history.
     private func waitsForFencing(_ document: CIBDocument) throws(CommandFailure) -> Bool {
-        try status(of: document).summary.options.lacksFencing
+        if document.section(.resources)?.children("primitive").contains(where: { $0["class"] == "stonith" }) == true {
+            return false
+        }
+        return try status(of: document).summary.options.lacksFencing
     }
 
     /// Returns a copy of the CIB with fencing disabled.

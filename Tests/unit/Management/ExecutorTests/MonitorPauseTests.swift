@@ -1,6 +1,7 @@
 import Agents
 import ClusterTypes
 import Testing
+import XMLTree
 
 @testable import Executor
 
