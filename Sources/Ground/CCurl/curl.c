@@ -1,5 +1,7 @@
 #include "CCurl.h"
 
+#include <errno.h>
+
 #include "../CLateLibraries/optional.h"
 
 /// Debian has one build of libcurl for each TLS library. They have the same interface.
@@ -46,4 +48,13 @@ long lockstep_curl_number(CURL *handle, CURLINFO which) {
     long number = 0;
     LATE_ADDRESS(soname(), curl_easy_getinfo)(handle, which, &number);
     return number;
+}
+
+static int refuse_socket_after_reset(void *handle, curl_socket_t socket, curlsocktype purpose) {
+    return lockstep_curl_number(handle, CURLINFO_OS_ERRNO) == ECONNRESET ? CURL_SOCKOPT_ERROR : CURL_SOCKOPT_OK;
+}
+
+void lockstep_curl_stop_at_reset(CURL *handle) {
+    set_option()(handle, CURLOPT_SOCKOPTDATA, handle);
+    set_option()(handle, CURLOPT_SOCKOPTFUNCTION, refuse_socket_after_reset);
 }

@@ -42,7 +42,10 @@ package final class ServiceProbes<Key> {
         transfer.verifyCertificate(false, authorities: nil)
         transfer.set(CURLOPT_USERAGENT, "Lockstep")
         transfer.set(CURLOPT_PROXY, "")
-        transfer.set(CURLOPT_CONNECT_ONLY, onlyConnects ? 1 : 0)
+        if onlyConnects {
+            transfer.set(CURLOPT_CONNECT_ONLY, 1)
+            lockstep_curl_stop_at_reset(transfer.handle)
+        }
         for option in [CURLOPT_FRESH_CONNECT, CURLOPT_FORBID_REUSE, Self.quickExit] { transfer.set(option, 1) }
         for option in [CURLOPT_DNS_CACHE_TIMEOUT, CURLOPT_SSL_SESSIONID_CACHE] { transfer.set(option, 0) }
         guard curl_multi_add_handle(multi, transfer.handle) == CURLM_OK else {

@@ -14,3 +14,5 @@ CURLcode lockstep_curl_set_pointer(CURL *handle, CURLoption option, const void *
 CURLcode lockstep_curl_set_callback(CURL *handle, CURLoption option, curl_write_callback value);
 /// Returns a value of type `long` that `curl_easy_getinfo` knows, or 0.
 long lockstep_curl_number(CURL *handle, CURLINFO which);
+/// Tries no further address after one has reset the connection, so that `CURLINFO_OS_ERRNO` still says so at the end.
+void lockstep_curl_stop_at_reset(CURL *handle);
