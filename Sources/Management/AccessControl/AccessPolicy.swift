@@ -6,7 +6,7 @@ package import XMLTree
 ///
 /// The local API, Pacemaker's IPC and remote nodes all turn their messages into `ClientRequest`s, which the resource
 /// manager passes to `require`. The web UI also asks it about what it reads with its own account. The edits of a CIB
-/// change are judged in the CIB module, because every member repeats that when it applies them.
+/// change are checked in the CIB module, because every member repeats that when it applies them.
 package struct AccessPolicy {
     /// The user's ACLs, or `nil` if none apply.
     package let rules: ACLPermissions?

@@ -54,7 +54,7 @@ package struct SecretValues: Sendable {
         values[Self.key(text)]?.reduce(0) { longest, value in
             guard text.starts(with: value.prefix(Self.shortestFragment)) else { return longest }
             let rest = text.prefix(value.count).prefix { $0 != UInt8(ascii: "\n") }
-            // The rest of a fragment is not compared, or whoever writes to a log could guess the value byte by byte.
+            // The rest of a fragment is not compared, or the writer of a log could guess the value byte by byte.
             let isCut = rest.count < value.count && column + rest.count >= Self.shortestCutLine
             return isCut || rest.elementsEqual(value) ? max(longest, rest.count) : longest
         } ?? 0

@@ -2,7 +2,7 @@ internal import CIBReading
 internal import ClusterTypes
 internal import XMLTree
 
-/// Judges a restricted user's change by what it does, after the ACLs have permitted the elements that it touches.
+/// Checks a restricted user's change by what it does, after the ACLs have permitted the elements that it touches.
 ///
 /// An element that a user may write can affect others through references, templates and defaults, and a permission that
 /// names an ID matches any element that is given that ID.

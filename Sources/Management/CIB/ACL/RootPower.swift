@@ -1,7 +1,7 @@
 internal import ClusterTypes
 package import XMLTree
 
-/// A part of the configuration with which whoever may write it can run programs as root.
+/// A part of the configuration that lets a user who may write it run programs as root.
 ///
 /// The warning about a role and the check of a change both use `granted(by:in:)`. Roles that cause no warning therefore
 /// cannot change these parts, whatever their XPath expressions can be made to match.
