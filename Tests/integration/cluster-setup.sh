@@ -132,6 +132,7 @@ refuses "cannot remove itself" alpha cluster remove alpha
 cat >"$scratch/bin/ssh" <<SSH
 #!/bin/bash
 # Runs a command on another machine of this test.
+shift \$((\$# - 2))
 node=\${1#root@}
 export LOCKSTEP_ROOT=$scratch/\$node PATH=$scratch/bin:\$PATH
 exec ip netns exec lst$$-\$node unshare -u sh -c "hostname \$node; \$2"
