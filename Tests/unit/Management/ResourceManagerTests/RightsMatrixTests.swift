@@ -119,7 +119,12 @@ import XMLTree
     @Test(arguments: users) func localAPIPermitsAndShowsOnlyWhatTheRoleGrants(user: String) throws {
         let (cluster, subject) = (try cluster(), ACLSubject(restricted: user, groups: []))
         var (answers, effects) = ("", 0)
-        cluster.observer = { if case .respond = $0 {} else { effects += 1 } }
+        cluster.observer = {
+            switch $0 {
+            case .respond, .report: break
+            default: effects += 1
+            }
+        }
         for (request, users) in try requests() {
             effects = 0
             let id = cluster.request(1, request, by: subject)
@@ -178,7 +183,12 @@ import XMLTree
             executor: ExecutorSettings(nodeName: "n1"), fencer: FencerSettings(nodeName: "n1"))
         var (answers, hasActed, effective) = ("", false, Set<PacemakerService>())
         // The cluster does not run, so that nothing but the requests causes effects, and none hinders the next.
-        cluster.observer = { if case .respond = $0 {} else { hasActed = true } }
+        cluster.observer = {
+            switch $0 {
+            case .respond, .report: break
+            default: hasActed = true
+            }
+        }
         func receive(_ event: PacemakerDaemons.Event) {
             var effects: [PacemakerDaemons.Effect] = []
             daemons.receive(event, at: .origin, wallTime: WallTime(seconds: 0), into: &effects)
