@@ -37,6 +37,9 @@ struct ClientAccess {
     /// Whether ACLs apply to the client.
     var isRestricted: Bool { policy.rules != nil }
 
+    /// Whether the client may write any part of the CIB.
+    var mayWrite: Bool { (try? policy.require(.cib(.write))) != nil }
+
     /// Throws if the policy does not permit the request, or if it exceeds a limit.
     func permit(_ request: ClientRequest, attributes: NodeAttributes) throws(ClientFailure) {
         try policy.require(Permission(for: request, localNode: cluster.settings.nodeName))

@@ -41,7 +41,9 @@ struct ClientRequests: Sendable {
             if let subject = access.client.subject { unanswered[id] = (request, subject) }
             return try execute(request, id: id, access: access, attributes: attributes, fencing: fencing)
         } catch {
-            return logRefusal(of: request, error, in: access.cluster) + [.respond(id, .refused(error))]
+            // A user who may write nothing must leave no trace.
+            let lines = access.mayWrite ? logRefusal(of: request, error, in: access.cluster) : []
+            return lines + [.respond(id, .refused(error))]
         }
     }
 
