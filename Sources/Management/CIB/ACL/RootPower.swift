@@ -116,6 +116,8 @@ private struct Specimen {
     }
 
     func added(to root: XMLElement) -> XMLElement {
+        // Every member must reach the same verdict, and an XPath expression can test positions.
+        let (names, ids) = (names.sorted(), ids.sorted())
         let pairs = names.map { XMLElement("nvpair", ["id": "", "name": $0, "value": ""]) }
         let sets = ["instance_attributes", "meta_attributes"].map { XMLElement($0, ["id": ""], children: pairs) }
         let parts = sets + [XMLElement("operations", children: [XMLElement("op", ["id": ""], children: sets)])]

@@ -38,7 +38,7 @@ struct ClientAccess {
     var isRestricted: Bool { policy.rules != nil }
 
     /// Whether the client may write any part of the CIB.
-    var mayWrite: Bool { (try? policy.require(.cib(.write))) != nil }
+    var mayWrite: Bool { policy.grants(.cib(.write)) }
 
     /// Throws if the policy does not permit the request, or if it exceeds a limit.
     func permit(_ request: ClientRequest, attributes: NodeAttributes) throws(ClientFailure) {
