@@ -64,9 +64,9 @@ def test_check_worker_can_be_killed_or_paused_without_harm(start_lab, faults):
     assert host.sh("pgrep -f '^/usr/bin/python3 /usr/local/bin/server'") == processes and host.status().find("failures/failure") is None
 
     # Checks resume when a missing libcurl is installed.
-    host.sh(f"mkdir /saved; cd /usr/lib/*-linux-gnu; mv libcurl*.so.4 /saved; kill {WORKER}")
+    host.sh(f"mkdir /run/saved; cd /usr/lib/*-linux-gnu; mv libcurl*.so.4 /run/saved; kill {WORKER}")
     eventually(lambda: "libcurl" in host.sh("crm status"), "the warning")
-    host.sh("mv /saved/* /usr/lib/*-linux-gnu")
+    host.sh("mv /run/saved/* /usr/lib/*-linux-gnu")
     await_checks(CHECKS, 2)
 
     # A check that hangs delays no other, and counts when its time is up.
