@@ -1,4 +1,4 @@
-/* What the files of libSaAmf share. Sources/AIS/AISComponents documents the requests and callbacks. */
+/* What the files of libSaAmf share. Sources/AIS/AISServices/Components documents the requests and callbacks. */
 #ifndef LOCKSTEP_AMF_H
 #define LOCKSTEP_AMF_H
 

@@ -6,7 +6,7 @@
 #include "locking.h"
 #include <saCkpt.h>
 
-/* Sources/AIS/AISCheckpoints/CheckpointOperation.swift documents the bodies. */
+/* Sources/AIS/AISServices/Checkpoints/CheckpointOperation.swift documents the bodies. */
 enum ckpt_operation {
     CKPT_OPEN = 1,
     CKPT_CLOSE,

@@ -1,4 +1,4 @@
-/* libSaClm. Sources/AIS/AISMembership/MembershipOperation.swift documents the requests and the callback. */
+/* libSaClm. Sources/AIS/AISServices/Membership/MembershipOperation.swift documents the requests and the callback. */
 #include "client.h"
 
 #include <saClm.h>

@@ -1,6 +1,6 @@
 /*
  * The part that all AIS libraries share: the connection to the daemon, handles, and the callback queue. It is linked
- * into each library with hidden visibility. Sources/AIS/AISTypes/ClientProtocol.swift is the daemon's counterpart.
+ * into each library with hidden visibility. Sources/AIS/AISServices/ClientProtocol.swift is the daemon's counterpart.
  *
  * All functions are thread-safe, and none may be called from a signal handler. `admit` can run on any thread that is
  * sending a request or dispatching, so do not hold a mutex that it needs during those calls.

@@ -1,4 +1,4 @@
-/* The internals of libSaEvt. Sources/AIS/AISEvents/EventOperation.swift describes the requests and the limits. */
+/* The internals of libSaEvt. Sources/AIS/AISServices/Events/EventOperation.swift describes the requests and the limits. */
 #ifndef LOCKSTEP_EVT_INTERNAL_H
 #define LOCKSTEP_EVT_INTERNAL_H
 

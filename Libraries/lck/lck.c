@@ -1,4 +1,4 @@
-/* libSaLck. Sources/AIS/AISLocks/LockOperation.swift describes the requests and callbacks. */
+/* libSaLck. Sources/AIS/AISServices/Locks/LockOperation.swift describes the requests and callbacks. */
 #include "client.h"
 
 #include <saLck.h>

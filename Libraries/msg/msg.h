@@ -1,4 +1,4 @@
-/* What the files of libSaMsg share. Sources/AIS/AISQueues/QueueOperation.swift documents the requests and callbacks. */
+/* What the files of libSaMsg share. Sources/AIS/AISServices/Queues/QueueOperation.swift documents the requests and callbacks. */
 #ifndef LOCKSTEP_MSG_H
 #define LOCKSTEP_MSG_H
 

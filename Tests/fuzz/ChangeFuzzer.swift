@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 internal import XMLTree
 
 /// A client's change of the CIB. The first line is the user; each other line is an edit: `OPERATION|SCOPE|XML`.

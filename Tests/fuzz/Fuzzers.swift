@@ -1,9 +1,8 @@
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 internal import Glibc
 internal import HTTPMessages
 internal import JSONText
-internal import RegularExpressions
 internal import XMLTree
 
 /// By the name in the environment variable `FUZZER`. Besides the properties that each checks, none may trap or hang.

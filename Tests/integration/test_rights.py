@@ -40,7 +40,7 @@ def said(host, user, commands):
 
 def web_requests(user):
     """Calls every endpoint that the web server's source declares, for every resource. The action `stop` is only previewed."""
-    source = read_file(f"{REPOSITORY}/Sources/Tools/WebConsole/WebEndpoint.swift")
+    source = read_file(f"{REPOSITORY}/Sources/Tools/WebUI/WebEndpoint.swift")
     endpoints = re.findall(r"\w+", " ".join(re.findall(r"^    case (.*)", source, re.M)))
     assert {"log", "do", "history"} < set(endpoints)
     curl = f"curl -sk -H Content-Type:application/json -b /run/{user}.jar -c /run/{user}.jar -w ' %{{url}}=%{{http_code}}\n' https://localhost:7630/api/"

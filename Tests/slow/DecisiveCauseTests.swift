@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Explanation
 import Scheduler
 import Testing

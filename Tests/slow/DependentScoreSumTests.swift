@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Scheduler
 import Testing
 import XMLTree

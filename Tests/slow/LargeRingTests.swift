@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Testing
 import Totem
 

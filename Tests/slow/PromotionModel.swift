@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 import PostgreSQLRules
 
 /// Explores every order of events in a small cluster that follows the agent's real rules, and checks that no node which

@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIBReading
-import ClusterTypes
 import Scheduler
 import Testing
 import XMLTree

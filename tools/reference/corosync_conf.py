@@ -19,7 +19,7 @@ SECTIONS = yaml.load(DESCRIPTIONS.read_text(), yaml.BaseLoader)
 
 def possible_names():
     """Returns every quoted word of the parser's sources, and every described name."""
-    sources = "".join(path.read_text() for path in TOP.glob("Sources/Messaging/ClusterConfiguration/Parsing/*.swift"))
+    sources = "".join(path.read_text() for path in TOP.glob("Sources/Messaging/CorosyncConf/Parsing/*.swift"))
     described = (name for path, section in SECTIONS.items() for name in [*path.split("."), *section.get("keys", [])])
     return sorted({*re.findall(r'"([a-z]\w*[a-z0-9])"', sources), *described})
 

@@ -1,10 +1,10 @@
-package import AISTypes
-package import ClusterTypes
+package import AISServices
+package import Basics
 internal import DequeModule
 internal import Glibc
 package import JSONText
+internal import Linux
 internal import LocalIPC
-internal import SystemAccess
 
 /// A blocking client for the daemon's AIS socket. It is one session, which ends when the client is deallocated.
 package final class AISClient {

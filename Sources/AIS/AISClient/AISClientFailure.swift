@@ -1,5 +1,5 @@
-package import AISTypes
-package import SystemAccess
+package import AISServices
+package import Linux
 
 /// The reason why a request of an ``AISClient`` failed.
 package enum AISClientFailure: Error, Equatable, CustomStringConvertible {

@@ -1,5 +1,5 @@
-package import AISTypes
-package import ClusterTypes
+package import AISServices
+package import Basics
 package import Replication
 
 extension AISNode {

@@ -1,5 +1,5 @@
-internal import AISTypes
-package import ClusterTypes
+internal import AISServices
+package import Basics
 internal import JSONText
 internal import Replication
 

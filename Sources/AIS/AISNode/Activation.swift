@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Remembers what an `AISNode` needs to know, for as long as no client in the cluster has used the services.
 package struct Activation: Sendable {

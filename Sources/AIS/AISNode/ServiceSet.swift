@@ -1,5 +1,5 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 import JSONText
 
 /// The services of one node, either all the replicated ones or all the local ones.

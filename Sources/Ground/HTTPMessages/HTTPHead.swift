@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import NIOHTTP1
 
 /// The start line and header fields of an HTTP message.

@@ -1,5 +1,5 @@
+internal import Basics
 internal import CJansson
-internal import ClusterTypes
 
 /// The reason why text is not valid JSON or exceeds a limit.
 package struct JSONFailure: Error, Sendable, Equatable, CustomStringConvertible {

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// How many clients the daemon can serve without running out of descriptors or memory mappings itself.
 ///

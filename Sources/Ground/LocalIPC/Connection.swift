@@ -1,7 +1,7 @@
 internal import CLinux
 internal import DequeModule
-internal import EventLoop
 internal import Glibc
+internal import Linux
 
 /// The server's end of the connection to one IPC client.
 ///

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// Returns a process's name from /proc/PID/comm, or an empty string if the process is gone or not visible.
 ///

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// The shared-memory directory in which a daemon keeps its clients' ring buffers.
 ///

@@ -1,7 +1,6 @@
 internal import CLinux
-internal import EventLoop
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 // Accepts, admits and refuses new clients.
 extension ServiceHost {

@@ -1,7 +1,6 @@
-package import ClusterTypes
-package import EventLoop
+package import Basics
 internal import Glibc
-package import SystemAccess
+package import Linux
 
 /// The IPC server for local clients. It accepts connections, passes on requests in order, and delivers responses and
 /// events. It knows nothing about the individual services.

@@ -1,6 +1,6 @@
 internal import CLinux
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// The three ring buffers of a connection (requests, responses and events), and the files through which the client maps
 /// them.

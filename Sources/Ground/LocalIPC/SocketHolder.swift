@@ -1,6 +1,6 @@
 internal import CLinux
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// The process that has bound a socket name.
 package struct SocketHolder: Sendable, Equatable, CustomStringConvertible {

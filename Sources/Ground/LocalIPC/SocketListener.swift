@@ -1,7 +1,6 @@
 internal import CLinux
-package import EventLoop
 internal import Glibc
-package import SystemAccess
+package import Linux
 
 /// A listening Unix socket in the file system. After creation it is confined to its loop's thread.
 package final class SocketListener {

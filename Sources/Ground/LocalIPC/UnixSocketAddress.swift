@@ -1,5 +1,5 @@
 package import Glibc
-package import SystemAccess
+package import Linux
 
 /// The address of a service's socket.
 package enum UnixSocketAddress: Sendable, Equatable, CustomStringConvertible {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The removal of a faulty or incompatible member from replication. The member is left out of the ``GroupView`` from
 /// then on, although it is still in the process group.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The payload of one multicast that a ``GroupChannel`` sends to its process group. docs/development/protocol.md
 /// specifies the encoding.

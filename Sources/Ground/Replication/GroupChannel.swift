@@ -1,5 +1,4 @@
-package import ClusterTypes
-internal import Invariants
+package import Basics
 
 /// Carries the messages of one replicated service over a process group. The members that currently replicate with each
 /// other form a view (``GroupView``); each membership change starts a new view.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The members that replicate with each other: the process group, without any members that were excluded.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Collects exactly one report (a message of any kind) from each member of a ``GroupView``. All members receive
 /// messages in the same order, so the collection becomes complete at the same point in the message stream on every

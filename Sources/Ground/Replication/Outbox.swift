@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 internal import DequeModule
 
 /// Holds this member's outgoing messages, from the call to `GroupChannel.send` until the process group delivers them

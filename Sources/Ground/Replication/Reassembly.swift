@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Joins the fragments of the other members' messages. The group delivers each sender's fragments in order.
 struct Reassembly: Sendable {

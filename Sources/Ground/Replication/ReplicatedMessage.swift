@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The version of the messages that a service's members exchange. It starts at 1 and increases with every change to their format or
 /// meaning; see docs/development/protocol.md.

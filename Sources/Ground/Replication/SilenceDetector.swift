@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Finds members that are in the process group but have stopped sending.
 ///

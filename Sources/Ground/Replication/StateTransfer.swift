@@ -1,5 +1,4 @@
-package import ClusterTypes
-internal import Invariants
+package import Basics
 
 /// Brings the replicas of a service to the same state after each membership change.
 ///

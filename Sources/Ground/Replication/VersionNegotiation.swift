@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The frame that every member sends first after each membership change, so that the members can agree on a protocol
 /// version.

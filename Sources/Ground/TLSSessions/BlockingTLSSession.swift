@@ -1,5 +1,5 @@
-internal import EventLoop
 internal import Glibc
+internal import Linux
 
 /// A TLS session whose calls block until they complete or time out. It owns the socket. Confined to one thread.
 package final class BlockingTLSSession {

@@ -1,6 +1,6 @@
 internal import CGnuTLS
-package import EventLoop
 internal import Glibc
+package import Linux
 
 /// The TLS versions and algorithms that a connection may use.
 package struct TLSPolicy: Sendable, Equatable {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Checks text from a client, before parsing, for markup that would take superlinear time or too much memory to parse.
 ///

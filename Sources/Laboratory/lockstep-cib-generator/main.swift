@@ -1,4 +1,4 @@
 import Glibc
-import SchedulerComparison
+import SchedulerFuzzing
 
 exit(GeneratorTool.run(arguments: Array(CommandLine.arguments.dropFirst())))

@@ -1,5 +1,4 @@
 internal import ArgumentParser
-internal import WitnessModel
 
 /// The command line of `lockstep-witness-model`.
 struct ModelCommand: ParsableCommand {

@@ -1,5 +1,5 @@
 package import Agents
-internal import ClusterTypes
+internal import Basics
 package import XMLTree
 
 /// Passwords and keys, and the masking of them in text.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Everything needed to run an agent once: its executable, arguments, environment, input and timeout.
 package struct AgentInvocation: Sendable, Equatable {

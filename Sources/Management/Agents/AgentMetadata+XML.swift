@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 package import XMLTree
 
 extension AgentMetadata {

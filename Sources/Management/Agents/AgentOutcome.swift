@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// How an agent process ended, and its output.
 package struct AgentOutcome: Sendable, Equatable {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The command-line tools that agents call, for example to set node attributes and promotion scores or to list members.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// A test of whether a running service does its job, which is added to its starts and recurring monitors.
 ///

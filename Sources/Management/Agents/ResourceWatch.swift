@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Describes a running resource, so that its processes, addresses, mounts or systemd unit can be watched for changes.
 /// A change only triggers the resource's monitor, so it is harmless if this matches too much.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A resource parameter value that each node stores in a local file. The CIB contains `lrm://` in its place.
 package struct Secret: Sendable, Equatable, CustomStringConvertible {

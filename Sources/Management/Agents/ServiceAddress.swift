@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The IP address of a resource, as the parameters of `ocf:lockstep:VirtualIP` or `IPaddr2` give it.
 package struct ServiceAddress: Sendable, Equatable {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 package import XMLTree
 
 // The precedence of attribute sets. Source: Pacemaker Explained, "Using Rules to Control Resource Options"; behavior of

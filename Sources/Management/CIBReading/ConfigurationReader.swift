@@ -1,5 +1,5 @@
 package import Agents
-package import ClusterTypes
+package import Basics
 package import XMLTree
 
 /// A primitive resource as the configuration defines it. A clone's primitive appears once, without an instance number.

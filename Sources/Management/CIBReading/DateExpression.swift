@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import XMLTree
 
 /// The position of a point in time relative to the range of a `date_expression`.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 /// Adds up the location constraints of one primitive. Other influences on placement, such as failures, are ignored.

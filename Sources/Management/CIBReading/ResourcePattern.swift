@@ -1,4 +1,4 @@
-internal import RegularExpressions
+internal import Basics
 
 /// The `rsc-pattern` of a location constraint. It matches resource IDs by regular expression, and a leading `!` inverts
 /// the match.

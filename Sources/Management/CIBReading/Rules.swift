@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import XMLTree
 
 /// The inputs to rule evaluation, other than the time.

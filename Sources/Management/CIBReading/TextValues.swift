@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Parsers for CIB values. Invalid text yields `nil` or the documented default.
 package enum TextValue {

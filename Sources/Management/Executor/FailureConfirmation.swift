@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// Decides whether the failed monitor of a running resource is reported at once, or repeated for a while first.
 ///

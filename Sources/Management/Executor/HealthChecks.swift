@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 /// Continues the successful starts and recurring monitors of resources with their health checks.

@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// The resources whose last action was cut short by the end of an earlier daemon.
 ///

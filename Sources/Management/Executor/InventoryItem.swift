@@ -1,6 +1,6 @@
 internal import Agents
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 internal import XMLTree
 
 /// What a node knows about one resource: how it runs there, and its latest results.

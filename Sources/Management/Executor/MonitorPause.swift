@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 extension OperationRequest {
     /// Returns the time until a recurring operation that ends at `now` runs again. It is never more than the interval.

@@ -1,7 +1,6 @@
 package import Agents
+package import Basics
 internal import CIBReading
-package import ClusterTypes
-internal import Invariants
 package import XMLTree
 
 /// Schedules resource operations on one node. It runs one operation at a time per resource, repeats recurring monitors,

@@ -1,5 +1,5 @@
 internal import Agents
-internal import Invariants
+internal import Basics
 internal import XMLTree
 
 /// Builds the agent invocation for an operation, for each resource standard.

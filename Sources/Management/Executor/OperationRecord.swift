@@ -1,6 +1,6 @@
 internal import Agents
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 package import XMLTree
 
 /// An entry of a resource's operation history: an `lrm_rsc_op` element of the CIB's status section.

@@ -1,6 +1,6 @@
 package import Agents
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 package import XMLTree
 
 /// An operation that the controller asks this node to run. It corresponds to an `rsc_op` in the transition graph.

@@ -1,5 +1,5 @@
 package import Agents
-package import ClusterTypes
+package import Basics
 
 /// The result of an operation on this node.
 package struct OperationResult: Sendable, Equatable {

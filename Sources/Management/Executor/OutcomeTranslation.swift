@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// Translates how an agent process ended into an execution status, an OCF exit code and an exit reason.
 struct OutcomeTranslation {

@@ -1,6 +1,6 @@
 internal import Agents
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 internal import XMLTree
 
 /// An operation that has been accepted and has not finished yet.

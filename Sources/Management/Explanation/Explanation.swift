@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The explanation of a resource's placement, independent of the output format.
 package struct Explanation: Sendable {

@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// Follows this node's `status` queries, to tell when a fence device may be told to power off a lost node.
 ///

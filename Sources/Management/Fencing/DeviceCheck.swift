@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A read-only request that asks a fence device for the power status of a node.
 package struct DeviceCheck: Sendable, Equatable {

@@ -1,5 +1,5 @@
 internal import Agents
-package import ClusterTypes
+package import Basics
 
 /// The `pcmk_*` parameters of a fence device, with their defaults.
 ///

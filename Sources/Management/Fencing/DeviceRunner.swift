@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// Runs fence device actions on this node, handling host checks, delays, per-device queues, retries and timeouts.
 struct DeviceRunner: Sendable {

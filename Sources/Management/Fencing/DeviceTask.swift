@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// An action that a fence device must run on this node.
 struct DeviceTask: Sendable {

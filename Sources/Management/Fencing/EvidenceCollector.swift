@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// Asks fence devices whether one node is down, so that the cluster need not wait for the token timeout, a fencing delay
 /// or a fencing level that does not answer.

@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// The `EvidenceCollector` of the member that this node watches, and one for each absent node of interest.
 struct EvidenceCollectors: Sendable {

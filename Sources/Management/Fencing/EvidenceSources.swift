@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// What one status query asks about: a fence device, or one of its outlets.
 struct PowerSource: Sendable, Hashable {

@@ -1,5 +1,5 @@
 package import Agents
-package import ClusterTypes
+package import Basics
 
 extension Fencer {
     package enum Event: Sendable, Equatable {

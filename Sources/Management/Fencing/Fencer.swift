@@ -1,5 +1,5 @@
 internal import Agents
-package import ClusterTypes
+package import Basics
 
 /// The fencer of one node. It runs fence devices locally and tracks all fencing in the cluster.
 ///

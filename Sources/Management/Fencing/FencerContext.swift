@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The read-only context that the parts of the fencer share while handling one event.
 struct FencerContext {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The backoff between attempts to fence a node. Retries are never immediate and never stop.
 ///

@@ -1,5 +1,5 @@
+internal import Basics
 package import CIBReading
-internal import ClusterTypes
 internal import XMLTree
 
 extension FencingConfiguration {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import XMLTree
 
 /// The fencing-related parts of the CIB.

@@ -1,5 +1,4 @@
-internal import ClusterTypes
-internal import Invariants
+internal import Basics
 
 /// Tracks all pending fencing operations. Every member has an identical copy, and one member coordinates each
 /// operation.

@@ -1,5 +1,4 @@
-package import ClusterTypes
-internal import Invariants
+package import Basics
 
 /// The fencing of one node while it is in progress: which topology level and device are being tried, and by which node.
 /// Equivalent requests share one operation.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The status, for display, of a node that is being fenced or is waiting for another attempt.
 package struct FencingProgress: Sendable, Equatable {

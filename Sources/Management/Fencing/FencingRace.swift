@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 /// The race in a partitioned pair that has neither a witness nor a quorum device. Both nodes keep quorum and fence each

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The action to perform on a fencing target.
 package enum FencingAction: String, Sendable, Hashable {

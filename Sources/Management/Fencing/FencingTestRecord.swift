@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import XMLTree
 
 /// A record of a successful fencing test: when it took place and how the node's devices were configured.

@@ -1,5 +1,4 @@
-internal import ClusterTypes
-internal import RegularExpressions
+internal import Basics
 internal import XMLTree
 
 /// The alternative ways to fence a node, in the order in which they are tried. Each is a fencing topology level or,

@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// Finds out whether a device can fence a node (`pcmk_host_check`), and caches the devices' lists for a minute.
 struct HostCheck: Sendable {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Adds up how long this node takes to run the steps of a fencing test. The operation as a whole takes longer, because
 /// the result is delivered only once the ring has given up on the target.

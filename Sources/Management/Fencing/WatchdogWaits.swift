@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The limits that the timeouts in corosync.conf impose on watchdog fencing. The messaging layer derives them in
 /// `WatchdogTimeouts`.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// What an `IncidentTracker` needs to know about the cluster at one moment.
 package struct IncidentContext {

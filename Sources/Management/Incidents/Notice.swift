@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import JSONText
 
 /// One message for the administrators. docs/how-to/alerts.md describes its fields.

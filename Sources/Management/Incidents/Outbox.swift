@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// One member's copy of the messages that one recipient has not received yet.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// What the nodes at both ends of one link report about it.
 struct LinkEnds {

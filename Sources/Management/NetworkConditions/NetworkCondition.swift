@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 package import JSONText
 
 /// The faults of the network, and what is needed to predict the effect of another failure.

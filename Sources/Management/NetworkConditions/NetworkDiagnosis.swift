@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Follows the link matrix, and tells faults of the network from nodes that are off, starting, stopping or paused.
 package struct NetworkDiagnosis: Sendable {

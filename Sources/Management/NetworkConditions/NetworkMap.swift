@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import JSONText
 
 /// The link matrix with the names of the nodes, as `GET /v1/network` returns it. It is empty if the transport has none.

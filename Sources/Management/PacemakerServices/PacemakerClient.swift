@@ -1,5 +1,5 @@
 package import APIMessages
-internal import ClusterTypes
+internal import Basics
 internal import ResourceManager
 package import XMLTree
 

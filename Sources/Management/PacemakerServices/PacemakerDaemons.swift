@@ -1,6 +1,6 @@
 package import APIMessages
+package import Basics
 internal import CIB
-package import ClusterTypes
 internal import DequeModule
 package import Executor
 package import Fencing

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Decides whether a standby's data is too old for readers.
 package struct ReplayProgress: Sendable {

@@ -1,5 +1,5 @@
+package import Basics
 internal import CIBReading
-package import ClusterTypes
 
 /// What a primary's server shows at one moment.
 package struct PrimaryView: Sendable, Hashable {

@@ -1,8 +1,8 @@
 internal import AccessControl
 import Agents
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
 import Fencing
 import Replication
 import XMLTree

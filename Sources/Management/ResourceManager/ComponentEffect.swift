@@ -1,9 +1,8 @@
 internal import APIMessages
+import Basics
 import CIB
-import ClusterTypes
 import Executor
 import Fencing
-import RemoteExecution
 
 /// An action requested by one of the parts of `ResourceManagerNode` (membership, fencing, alerts and so on). The parts
 /// return these values instead of calling each other or doing I/O. `ResourceManagerNode` then routes each one to

@@ -1,6 +1,6 @@
 internal import APIMessages
 import Agents
-import ClusterTypes
+import Basics
 
 // Routes events to the outages, alerts and notifications.
 extension ResourceManagerNode {

@@ -1,7 +1,7 @@
 internal import APIMessages
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
 import Fencing
 internal import Replication
 import XMLTree

@@ -1,5 +1,5 @@
+import Basics
 import CIB
-import ClusterTypes
 import Executor
 import Fencing
 import TransitionGraph

@@ -1,5 +1,5 @@
+package import Basics
 import CIB
-package import ClusterTypes
 import Fencing
 import Replication
 import XMLTree

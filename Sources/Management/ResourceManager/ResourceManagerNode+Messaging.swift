@@ -1,7 +1,7 @@
 internal import APIMessages
 internal import Agents
+import Basics
 import CIB
-import ClusterTypes
 internal import Executor
 import Fencing
 import Replication

@@ -1,5 +1,5 @@
+import Basics
 internal import CIB
-import ClusterTypes
 import Fencing
 internal import NetworkConditions
 internal import Replication

@@ -1,7 +1,7 @@
 package import APIMessages
 import Agents
+import Basics
 import CIB
-import ClusterTypes
 internal import Executor
 import Fencing
 import NetworkConditions

@@ -1,11 +1,10 @@
 internal import APIMessages
 internal import AccessControl
 internal import Agents
+package import Basics
 package import CIB
-package import ClusterTypes
 import Executor
 import Fencing
-import RemoteExecution
 import Replication
 internal import XMLTree
 

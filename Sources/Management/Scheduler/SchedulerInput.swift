@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import XMLTree
 
 /// The complete input of a scheduler run. The same input always gives the same output.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The parts of the scheduler's output that the controller needs.
 package struct ComputedSchedule: Sendable, Equatable {

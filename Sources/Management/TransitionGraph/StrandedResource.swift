@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A resource that should run, but has no node left because of its own failures, or only nodes on which the link of its
 /// address is dead. The controller retries it.

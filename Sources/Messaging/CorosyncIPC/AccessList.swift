@@ -1,4 +1,4 @@
-internal import Accounts
+internal import Linux
 
 /// The users and groups that may connect in addition to root: the `uidgid` sections of corosync.conf(5).
 package struct AccessList: Sendable {

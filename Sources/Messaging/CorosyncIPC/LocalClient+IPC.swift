@@ -1,5 +1,5 @@
+package import CorosyncServices
 package import LocalIPC
-package import LocalServices
 
 extension LocalClient {
     /// Creates a local client from a connection that the IPC server has accepted. Returns `nil` if the connection is

@@ -1,5 +1,5 @@
+package import CorosyncServices
 package import LocalIPC
-package import LocalServices
 
 /// Where the Unix sockets of the Corosync-compatible services (cmap, cfg, cpg, quorum and votequorum) are.
 package enum ServiceSocketLocation: Sendable, Equatable {

@@ -1,6 +1,6 @@
 internal import CLinux
+package import CorosyncServices
 internal import Glibc
-package import LocalServices
 
 /// The zero-copy buffer files that CPG clients share with the daemon, by connection and ticket. A ticket is the ID that
 /// the daemon assigns to a buffer.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 // Packet reception.
 extension KronosnetProtocol {

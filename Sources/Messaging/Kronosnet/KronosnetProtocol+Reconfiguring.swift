@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 // Reconfiguration at runtime.
 extension KronosnetProtocol {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 // Relaying, and the exchange of link reports.
 extension KronosnetProtocol {

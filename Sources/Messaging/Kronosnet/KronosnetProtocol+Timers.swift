@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 // Timers and link state changes.
 extension KronosnetProtocol {

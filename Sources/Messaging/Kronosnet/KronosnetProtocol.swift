@@ -1,5 +1,5 @@
-package import ClusterConfiguration
-package import ClusterTypes
+package import Basics
+package import CorosyncConf
 
 /// One node's side of the kronosnet (knet) wire protocol: link monitoring, fragmentation, reassembly and node
 /// reachability. Between nodes that support it, it also chooses links by quality, relays packets and shares the link

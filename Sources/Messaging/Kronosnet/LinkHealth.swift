@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Decides from pings and pongs whether a link is up.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Detects links that are losing packets, so that their ping timeout can be raised and a few lost pings do not take
 /// them down.

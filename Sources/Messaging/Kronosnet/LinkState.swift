@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// One link to another node.
 struct LinkState {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Path MTU discovery: finds the largest datagram that reaches the other end of a link without fragmentation.
 ///

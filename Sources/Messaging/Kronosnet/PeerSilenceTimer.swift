@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Decides when a peer has been silent for so long that it is unreachable.
 ///

@@ -1,5 +1,5 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import Basics
+internal import CorosyncConf
 
 /// The state of another node: its links and the packets received from it.
 struct PeerState {

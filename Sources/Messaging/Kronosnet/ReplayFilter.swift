@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Distinguishes a node's current data packets from recorded ones that an attacker replays.
 ///

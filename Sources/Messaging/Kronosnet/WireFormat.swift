@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The lengths and constants of knet's wire format, version 1.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import Totem
 
 // Delivery of the ring's messages to services and processes.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import Totem
 
 // The events that a node receives and the effects that it returns.

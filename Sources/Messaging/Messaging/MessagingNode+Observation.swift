@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import Totem
 
 // Support for checkers that verify the ring's delivery guarantees.

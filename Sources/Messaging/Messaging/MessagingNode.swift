@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import Totem
 
 /// The messaging layer of one node: the Totem ring, the exchange of state after a membership change, process groups and

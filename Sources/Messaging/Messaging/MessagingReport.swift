@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 internal import Totem
 
 /// A log message from the messaging layer.

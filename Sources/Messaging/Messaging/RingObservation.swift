@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import Totem
 
 /// A record of a message sent or delivered on the ring, or of a membership change. Tests use these records to verify

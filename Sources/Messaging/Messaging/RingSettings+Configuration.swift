@@ -1,5 +1,5 @@
-package import ClusterConfiguration
-package import ClusterTypes
+package import Basics
+package import CorosyncConf
 package import Totem
 
 extension TotemTimeouts {

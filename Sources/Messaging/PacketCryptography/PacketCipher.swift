@@ -1,5 +1,5 @@
 internal import COpenSSL
-package import ClusterConfiguration
+package import CorosyncConf
 
 /// Encrypts and authenticates ("seals") packets, and verifies and decrypts ("opens") them. A packet consists of a
 /// random salt, AES-CBC ciphertext and an HMAC.

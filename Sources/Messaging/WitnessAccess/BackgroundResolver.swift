@@ -1,9 +1,7 @@
-internal import ClusterTypes
-internal import EventLoop
+internal import Basics
 internal import Glibc
-internal import NetworkAddresses
+internal import Linux
 internal import Synchronization
-internal import SystemAccess
 
 /// Resolves a host name on a thread of its own, and keeps the last addresses while the name service fails or hangs.
 final class BackgroundResolver {

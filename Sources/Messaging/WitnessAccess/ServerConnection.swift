@@ -1,8 +1,6 @@
-internal import ClusterTypes
-internal import EventLoop
+internal import Basics
 internal import Glibc
-internal import NetworkAddresses
-internal import SystemAccess
+internal import Linux
 internal import WitnessProtocol
 
 /// Exchanges messages with a witness server over UDP.

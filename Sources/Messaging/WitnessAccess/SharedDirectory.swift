@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 internal import WitnessProtocol
 
 /// A compare-and-swap register in a directory on a file server, without locks.

@@ -1,4 +1,4 @@
-package import ClusterConfiguration
+package import CorosyncConf
 package import WitnessProtocol
 
 /// The reason why a witness could not be asked, as a phrase that can follow "cannot reach the witness HOST: ".

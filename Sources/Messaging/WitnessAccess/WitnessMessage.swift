@@ -1,5 +1,5 @@
-internal import ClusterConfiguration
-package import ClusterTypes
+package import Basics
+internal import CorosyncConf
 package import WitnessProtocol
 
 /// A UDP message between a node and a witness server. See docs/how-to/witness-server.md, "Wire format".

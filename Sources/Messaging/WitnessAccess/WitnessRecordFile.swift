@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 package import WitnessProtocol
 
 /// The content of a file that holds a witness's record.

@@ -1,5 +1,4 @@
-package import ClusterTypes
-internal import Invariants
+package import Basics
 
 /// Decides, for one node of a pair, whether it may continue without its peer.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// All that a witness stores for one cluster. See docs/how-to/witness.md.
 package struct WitnessRecord: Sendable, Hashable {

@@ -1,7 +1,7 @@
 internal import CLinux
-internal import ClusterConfiguration
+internal import CorosyncConf
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 internal import WitnessAccess
 internal import WitnessProtocol
 

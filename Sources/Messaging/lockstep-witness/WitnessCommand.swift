@@ -1,10 +1,9 @@
 internal import ArgumentParser
+internal import Basics
 internal import CLinux
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import CorosyncConf
 internal import Glibc
-internal import Invariants
-internal import SystemAccess
+internal import Linux
 internal import WitnessAccess
 
 /// The command line of `lockstep-witness`.

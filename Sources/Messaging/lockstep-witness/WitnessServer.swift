@@ -1,11 +1,9 @@
 internal import ArgumentParser
+internal import Basics
 internal import CLinux
-internal import ClusterTypes
-internal import EventLoop
 internal import Glibc
-internal import NetworkAddresses
+internal import Linux
 internal import Synchronization
-internal import SystemAccess
 internal import WitnessAccess
 internal import WitnessProtocol
 

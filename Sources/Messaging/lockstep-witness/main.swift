@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 signal(SIGPIPE, SIG_IGN)
 exit(WitnessCommand.run(arguments: Array(processArguments().dropFirst())))

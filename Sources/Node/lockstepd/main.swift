@@ -1,5 +1,5 @@
+import Daemon
 import Glibc
-import NodeRuntime
-import SystemAccess
+import Linux
 
 exit(Daemon.main(Array(processArguments().dropFirst())))

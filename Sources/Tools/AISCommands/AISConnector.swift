@@ -1,12 +1,11 @@
 internal import AISClient
-internal import AISTypes
-internal import ClusterConfiguration
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import AISServices
+internal import Basics
+internal import CommandSession
+internal import CorosyncConf
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 
 /// How long a command waits for a request that the cluster normally answers at once.
 let requestTimeout = Duration.seconds(30)

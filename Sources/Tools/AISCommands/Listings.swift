@@ -1,11 +1,9 @@
 internal import AISClient
-internal import AISLocks
-internal import AISRequests
-internal import AISTypes
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import AISServices
+internal import Basics
+internal import CommandSession
 internal import JSONText
+internal import ToolSupport
 
 extension Listing {
     /// `ais NAME`: prints this node's copy of the state.

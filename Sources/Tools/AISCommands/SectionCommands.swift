@@ -1,12 +1,9 @@
 internal import AISClient
-internal import AISRequests
-internal import AISTypes
-package import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import AISServices
+internal import Basics
+package import CommandSession
 internal import JSONText
-internal import ToolReports
-internal import URLText
+internal import ToolSupport
 
 /// The `ais` level.
 package let aisLevel = CommandLevel(

@@ -1,6 +1,6 @@
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import Basics
 internal import JSONText
+internal import ToolSupport
 
 /// Text in aligned columns.
 struct Table {

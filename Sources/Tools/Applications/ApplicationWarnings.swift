@@ -1,7 +1,7 @@
 package import APIMessages
-package import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import Basics
+package import CommandSession
+internal import ToolSupport
 
 /// Has the members check now whether they could start the resources, and returns their findings by node name. A node is
 /// left out if it cannot be asked, as during an upgrade, or by a user who is restricted by ACLs.

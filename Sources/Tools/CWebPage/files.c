@@ -10,73 +10,73 @@ static const struct {
     const unsigned char *text;
 } files[] = {
     {"alarms.js", (const unsigned char[]){
-#embed "../WebServer/Page/alarms.js" suffix(, 0)
+#embed "../WebUI/Page/alarms.js" suffix(, 0)
     }},
     {"api.js", (const unsigned char[]){
-#embed "../WebServer/Page/api.js" suffix(, 0)
+#embed "../WebUI/Page/api.js" suffix(, 0)
     }},
     {"applications.js", (const unsigned char[]){
-#embed "../WebServer/Page/applications.js" suffix(, 0)
+#embed "../WebUI/Page/applications.js" suffix(, 0)
     }},
     {"cluster.js", (const unsigned char[]){
-#embed "../WebServer/Page/cluster.js" suffix(, 0)
+#embed "../WebUI/Page/cluster.js" suffix(, 0)
     }},
     {"constraints.js", (const unsigned char[]){
-#embed "../WebServer/Page/constraints.js" suffix(, 0)
+#embed "../WebUI/Page/constraints.js" suffix(, 0)
     }},
     {"create.js", (const unsigned char[]){
-#embed "../WebServer/Page/create.js" suffix(, 0)
+#embed "../WebUI/Page/create.js" suffix(, 0)
     }},
     {"details.js", (const unsigned char[]){
-#embed "../WebServer/Page/details.js" suffix(, 0)
+#embed "../WebUI/Page/details.js" suffix(, 0)
     }},
     {"dialog.js", (const unsigned char[]){
-#embed "../WebServer/Page/dialog.js" suffix(, 0)
+#embed "../WebUI/Page/dialog.js" suffix(, 0)
     }},
     {"dom.js", (const unsigned char[]){
-#embed "../WebServer/Page/dom.js" suffix(, 0)
+#embed "../WebUI/Page/dom.js" suffix(, 0)
     }},
     {"fencing.js", (const unsigned char[]){
-#embed "../WebServer/Page/fencing.js" suffix(, 0)
+#embed "../WebUI/Page/fencing.js" suffix(, 0)
     }},
     {"form.js", (const unsigned char[]){
-#embed "../WebServer/Page/form.js" suffix(, 0)
+#embed "../WebUI/Page/form.js" suffix(, 0)
     }},
     {"graph.js", (const unsigned char[]){
-#embed "../WebServer/Page/graph.js" suffix(, 0)
+#embed "../WebUI/Page/graph.js" suffix(, 0)
     }},
     {"health.js", (const unsigned char[]){
-#embed "../WebServer/Page/health.js" suffix(, 0)
+#embed "../WebUI/Page/health.js" suffix(, 0)
     }},
     {"history.js", (const unsigned char[]){
-#embed "../WebServer/Page/history.js" suffix(, 0)
+#embed "../WebUI/Page/history.js" suffix(, 0)
     }},
     {"log.js", (const unsigned char[]){
-#embed "../WebServer/Page/log.js" suffix(, 0)
+#embed "../WebUI/Page/log.js" suffix(, 0)
     }},
     {"main.js", (const unsigned char[]){
-#embed "../WebServer/Page/main.js" suffix(, 0)
+#embed "../WebUI/Page/main.js" suffix(, 0)
     }},
     {"network.js", (const unsigned char[]){
-#embed "../WebServer/Page/network.js" suffix(, 0)
+#embed "../WebUI/Page/network.js" suffix(, 0)
     }},
     {"overview.js", (const unsigned char[]){
-#embed "../WebServer/Page/overview.js" suffix(, 0)
+#embed "../WebUI/Page/overview.js" suffix(, 0)
     }},
     {"page.css", (const unsigned char[]){
-#embed "../WebServer/Page/page.css" suffix(, 0)
+#embed "../WebUI/Page/page.css" suffix(, 0)
     }},
     {"page.html", (const unsigned char[]){
-#embed "../WebServer/Page/page.html" suffix(, 0)
+#embed "../WebUI/Page/page.html" suffix(, 0)
     }},
     {"preview.js", (const unsigned char[]){
-#embed "../WebServer/Page/preview.js" suffix(, 0)
+#embed "../WebUI/Page/preview.js" suffix(, 0)
     }},
     {"resources.js", (const unsigned char[]){
-#embed "../WebServer/Page/resources.js" suffix(, 0)
+#embed "../WebUI/Page/resources.js" suffix(, 0)
     }},
     {"transition.js", (const unsigned char[]){
-#embed "../WebServer/Page/transition.js" suffix(, 0)
+#embed "../WebUI/Page/transition.js" suffix(, 0)
     }},
 };
 

@@ -1,8 +1,7 @@
-internal import ClusterConfiguration
-internal import CorosyncClient
+internal import CorosyncConf
 package import CorosyncIPC
+internal import CorosyncServices
 internal import Glibc
-internal import LocalServices
 
 /// Runs `corosync-cfgtool`, which shows links and nodes, reloads the configuration and stops daemons.
 ///

@@ -1,4 +1,4 @@
-internal import CorosyncClient
+internal import CorosyncIPC
 
 /// The parsed options of `corosync-cmapctl`.
 struct CmapctlOptions {

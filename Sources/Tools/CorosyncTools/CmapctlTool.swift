@@ -1,9 +1,8 @@
-internal import ClusterConfiguration
-internal import CorosyncClient
+internal import CorosyncConf
 package import CorosyncIPC
+internal import CorosyncServices
 internal import Glibc
-internal import LocalServices
-internal import SystemAccess
+internal import Linux
 
 /// Runs `corosync-cmapctl`, which reads, changes and tracks the configuration map and the statistics.
 ///

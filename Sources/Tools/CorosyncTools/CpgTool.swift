@@ -1,7 +1,6 @@
-internal import ClusterTypes
-internal import CorosyncClient
+internal import Basics
 package import CorosyncIPC
-internal import LocalServices
+internal import CorosyncServices
 
 /// Runs `corosync-cpgtool`, which shows process groups and their members.
 ///

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// Runs `corosync-keygen`, which generates the authkey that the cluster's nodes share.
 ///

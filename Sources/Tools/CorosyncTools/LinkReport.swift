@@ -1,7 +1,7 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
-internal import CorosyncClient
-internal import LocalServices
+internal import Basics
+internal import CorosyncConf
+internal import CorosyncIPC
+internal import CorosyncServices
 
 /// The link status of all nodes, as reported by the daemon.
 struct LinkObservations {

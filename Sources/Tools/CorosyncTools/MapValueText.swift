@@ -1,4 +1,4 @@
-internal import ClusterConfiguration
+internal import CorosyncConf
 
 /// Parses cmap values from the command line.
 enum MapValueText {

@@ -1,6 +1,6 @@
-internal import CorosyncClient
+internal import CorosyncIPC
+internal import CorosyncServices
 internal import Glibc
-internal import LocalServices
 
 /// Finds the display names of nodes, from the nodelist or else from their addresses.
 struct NodeNames {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import Glibc
 
 /// Parses and formats numbers with the C library, so that input means the same as in Corosync's tools.

@@ -1,7 +1,7 @@
-internal import ClusterTypes
-internal import CorosyncClient
+internal import Basics
+internal import CorosyncIPC
+internal import CorosyncServices
 internal import Glibc
-internal import LocalServices
 
 /// Formats the output of `corosync-quorumtool`.
 struct QuorumReport {

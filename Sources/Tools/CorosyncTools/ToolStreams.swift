@@ -1,7 +1,7 @@
 internal import CorosyncIPC
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 
 /// A tool's output streams and the location of its daemon. As in C programs, standard output is buffered and standard
 /// error is not.

@@ -1,7 +1,7 @@
-internal import ClusterConfiguration
+internal import CorosyncConf
 internal import Glibc
-internal import SystemAccess
-internal import VoteSimulation
+internal import Linux
+internal import Messaging
 
 /// Runs `corosync-vqsim`, which simulates votes, splits and joins for the nodes of a corosync.conf(5).
 ///

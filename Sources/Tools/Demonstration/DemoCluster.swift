@@ -1,6 +1,6 @@
-internal import ClusterConfiguration
+internal import CorosyncConf
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// The demo's two nodes, in a temporary directory.
 struct DemoCluster: Sendable {

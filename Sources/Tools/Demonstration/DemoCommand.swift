@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// Runs `lockstep demo [--messaging=KIND]`.
 package func runDemoCommand(arguments: [String]) -> Int32 {

@@ -1,9 +1,9 @@
+internal import APIClient
 internal import APIMessages
-internal import ClusterClient
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import Basics
+internal import CorosyncConf
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// One node of the demo: its directory, its daemon, and the daemon's child processes.
 struct DemoNode: Sendable {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import Glibc
 
 /// Prints the demo's progress, in color if standard output is a terminal.

@@ -1,8 +1,8 @@
-internal import ClusterClient
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import APIClient
+internal import Basics
+internal import CorosyncConf
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// The scenario of `lockstep demo`: start two nodes, and watch the service recover from a process crash, a daemon
 /// crash and a power loss.

@@ -1,5 +1,5 @@
-package import ClusterClient
-internal import ClusterTypes
+package import APIClient
+internal import Basics
 internal import JSONText
 
 /// The timeline of a failover, built from the surviving node's events.

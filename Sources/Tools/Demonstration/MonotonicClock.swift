@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import Glibc
 
 /// Clock access and sleeping for the demo, which is I/O code rather than a pure core.

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// Starts a demo node's daemon, and finds and kills the node's processes.
 ///

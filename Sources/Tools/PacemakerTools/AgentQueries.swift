@@ -1,7 +1,6 @@
 internal import Agents
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ToolReports
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// The `crm_resource` options that query installed agents. Front ends use them before configuring a resource.

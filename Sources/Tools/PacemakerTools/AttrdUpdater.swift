@@ -1,10 +1,8 @@
 internal import APIMessages
+internal import Basics
 internal import CIB
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import RegularExpressions
-internal import ToolReports
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// `attrd_updater`: queries and changes transient node attributes.

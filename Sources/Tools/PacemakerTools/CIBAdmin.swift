@@ -1,9 +1,8 @@
-internal import Accounts
 internal import CIB
-internal import ClusterCommands
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ToolReports
+internal import CRMCommands
+internal import CommandSession
+internal import Linux
+internal import ToolSupport
 internal import XMLTree
 
 /// `cibadmin`: queries and changes the CIB with Pacemaker's options, by delegating to the `cib` commands.

@@ -1,7 +1,7 @@
 internal import APIMessages
-internal import ClusterCommands
-internal import ClusterSession
-internal import CommandLineSupport
+internal import CRMCommands
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// `cibsecret`: manages parameters whose values are stored in files on the nodes instead of in the CIB.

@@ -1,11 +1,10 @@
 internal import APIMessages
-internal import ClusterCommands
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ConfigurationLanguage
+internal import Basics
+internal import CRMCommands
+internal import CRMSyntax
+internal import CommandSession
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// `crmadmin`: shows a controller's state, the DC, or the list of nodes. DRBD's fence handlers call it, as do front

@@ -1,11 +1,10 @@
 internal import APIMessages
+internal import Basics
 internal import CIB
-internal import ClusterCommands
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ConfigurationLanguage
-internal import RegularExpressions
-internal import ToolReports
+internal import CRMCommands
+internal import CRMSyntax
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// `crm_attribute`: manages node attributes, promotion scores, cluster options and defaults. Agents call it more than

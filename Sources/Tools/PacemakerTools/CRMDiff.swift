@@ -1,8 +1,7 @@
 internal import CIB
-internal import ClusterCommands
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ToolReports
+internal import CRMCommands
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// `crm_diff`: compares two configurations and prints a patch for `cibadmin --patch`, or applies a patch.

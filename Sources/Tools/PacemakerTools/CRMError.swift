@@ -1,7 +1,6 @@
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ToolReports
+internal import Basics
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// `crm_error`: describes the exit statuses of tools and the return codes of library functions.

@@ -1,8 +1,7 @@
-internal import ClusterClient
-internal import ClusterCommands
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ToolReports
+internal import APIClient
+internal import CRMCommands
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// `crm_mon`: shows the cluster status, once or on every change.

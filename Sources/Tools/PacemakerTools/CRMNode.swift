@@ -1,9 +1,8 @@
 internal import APIMessages
-internal import ClusterCommands
-internal import ClusterSession
-internal import CommandLineSupport
+internal import CRMCommands
+internal import CommandSession
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// `crm_node`: shows node names, IDs and membership, mainly for agents.

@@ -1,13 +1,12 @@
 internal import APIMessages
 internal import Agents
+internal import Basics
 internal import CIB
-internal import ClusterCommands
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ConfigurationLanguage
+internal import CRMCommands
+internal import CRMSyntax
+internal import CommandSession
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// `crm_resource`: locates, configures, cleans up and moves resources.

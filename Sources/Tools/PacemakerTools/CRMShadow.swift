@@ -1,11 +1,10 @@
+internal import APIClient
 internal import CIB
-internal import ClusterClient
-internal import ClusterCommands
-internal import ClusterSession
-internal import CommandLineSupport
+internal import CRMCommands
+internal import CommandSession
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 internal import XMLTree
 
 /// `crm_shadow`: manages shadow CIBs.

@@ -1,6 +1,6 @@
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ConfigurationLanguage
+internal import CRMSyntax
+internal import CommandSession
+internal import ToolSupport
 
 /// `crm_standby`: shows or changes a node's standby state.
 ///

@@ -1,10 +1,9 @@
+internal import APIClient
+internal import Basics
 internal import CIB
-internal import ClusterClient
-package import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+package import CommandSession
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// `crm_ticket`: shows, grants and revokes this site's tickets. Booth uses it.

@@ -1,7 +1,7 @@
-internal import ClusterCommands
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import Basics
+internal import CRMCommands
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// Stand-ins for Pacemaker's daemons, which front ends run to list cluster options, as in `pacemaker-schedulerd

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import ToolReports
+internal import ToolSupport
 
 /// The name and description of a Pacemaker exit status or return code.
 ///

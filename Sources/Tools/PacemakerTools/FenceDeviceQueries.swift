@@ -1,8 +1,7 @@
 internal import Agents
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ConfigurationLanguage
-internal import ToolReports
+internal import CRMSyntax
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// Handles `--query` and `--validate`. Returns `false` if neither option is given.

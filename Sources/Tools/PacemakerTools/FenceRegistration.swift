@@ -1,7 +1,7 @@
 internal import APIMessages
-internal import ClusterSession
-internal import CommandLineSupport
+internal import CommandSession
 internal import Fencing
+internal import ToolSupport
 internal import XMLTree
 
 /// Registers or unregisters a fence device or level outside the CIB. Returns `false` if no such option is given.

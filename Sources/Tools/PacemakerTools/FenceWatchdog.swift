@@ -1,6 +1,5 @@
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ToolReports
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// `fence_watchdog`: the agent for the fence device `watchdog`, which configures the nodes that use watchdog

@@ -1,13 +1,12 @@
 package import Agents
-internal import ClusterCommands
-internal import ClusterConfiguration
-internal import ClusterSession
-internal import ClusterStore
-internal import ClusterTypes
-package import CommandLineSupport
-internal import ConfigurationLanguage
+internal import Basics
+internal import CRMCommands
+internal import CRMSyntax
+internal import CommandSession
+internal import CorosyncConf
 internal import Scheduler
-internal import ToolReports
+internal import StateStorage
+package import ToolSupport
 package import XMLTree
 
 /// The `crm_resource` options that run an agent directly on this node, bypassing the cluster. They are used for

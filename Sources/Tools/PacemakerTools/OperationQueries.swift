@@ -1,10 +1,9 @@
 internal import Agents
 internal import CIB
-internal import ClusterCommands
-internal import ClusterSession
-internal import CommandLineSupport
+internal import CRMCommands
+internal import CommandSession
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// The `crm_resource` options that list operation history. Agents use them to find out what ran earlier.

@@ -1,8 +1,7 @@
-internal import ClusterCommands
-package import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ToolReports
+internal import Basics
+internal import CRMCommands
+package import CommandSession
+internal import ToolSupport
 
 /// The Pacemaker tools that this executable implements when it is invoked under their names, as resource agents and
 /// scripts do. Text output and exit codes match Pacemaker 2.1.5, and the options of later releases up to 3.0.3 work too.

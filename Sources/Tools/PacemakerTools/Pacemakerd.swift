@@ -1,8 +1,7 @@
 internal import APIMessages
 internal import CIB
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ToolReports
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// `pacemakerd`: supports the options that scripts use. lockstepd does the daemon's real work.

@@ -1,8 +1,7 @@
 internal import Agents
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import Basics
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// The digests of the parameters that a resource would be started with on a node. The cluster compares them to decide

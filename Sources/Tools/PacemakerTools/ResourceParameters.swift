@@ -1,10 +1,9 @@
 internal import CIB
-internal import ClusterCommands
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ConfigurationLanguage
+internal import CRMCommands
+internal import CRMSyntax
+internal import CommandSession
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// Runs the `crm_resource` commands that get, set and delete the parameters and properties of a resource.

@@ -1,6 +1,5 @@
-internal import CommandLineSupport
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// Reports whether resources are running, with simple reasons if they are not. `lockstep explain` gives more detail.

@@ -1,11 +1,10 @@
+internal import Basics
 internal import CIBReading
-internal import ClusterCommands
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ConfigurationLanguage
+internal import CRMCommands
+internal import CRMSyntax
+internal import CommandSession
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// The location and colocation constraints that affect a resource, including those of colocated resources.

@@ -1,11 +1,10 @@
 internal import APIMessages
 internal import Agents
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ConfigurationLanguage
+internal import Basics
+internal import CRMSyntax
+internal import CommandSession
 internal import Fencing
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// `stonith_admin`: fences nodes, confirms that they are down, and shows fence devices and the fencing history.

@@ -1,14 +1,12 @@
 internal import Agents
+internal import Basics
 internal import CIBReading
 internal import CLibPQ
-package import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
+package import CommandSession
 internal import Glibc
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
-internal import ToolReports
+internal import ToolSupport
 
 /// `__postgresql ACTION`: carries out an action of `ocf:lockstep:PostgreSQL`, or runs its keeper.
 package let postgreSQLAgentCommand = Command("__postgresql", "Run an action of the PostgreSQL agent") {

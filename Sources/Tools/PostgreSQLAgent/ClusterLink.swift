@@ -1,11 +1,11 @@
+internal import APIClient
 internal import APIMessages
 internal import CIB
 package import CIBReading
-internal import ClusterClient
-internal import ClusterConfiguration
-package import ClusterSession
-internal import CommandLineSupport
+package import CommandSession
+internal import CorosyncConf
 internal import PostgreSQLRules
+internal import ToolSupport
 internal import XMLTree
 
 /// What a node publishes about its server.

@@ -1,10 +1,10 @@
 internal import Agents
+internal import Basics
 internal import CIBReading
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import CommandSession
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
+internal import ToolSupport
 
 /// One node's part of a database: its server and its link to the cluster. The agent's actions and the keeper share it.
 struct DatabaseNode {

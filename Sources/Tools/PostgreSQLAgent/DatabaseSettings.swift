@@ -1,9 +1,8 @@
 internal import Agents
-internal import ClusterTypes
-package import CommandLineSupport
+internal import Basics
+internal import Linux
 package import PostgreSQLRules
-internal import SystemAccess
-internal import ToolReports
+package import ToolSupport
 
 /// The parameters of `ocf:lockstep:PostgreSQL`. The agent's metadata describes them.
 package struct DatabaseSettings: Sendable {

@@ -1,7 +1,7 @@
 package import APIMessages
 internal import Agents
+internal import Basics
 package import CIBReading
-internal import ClusterTypes
 package import PostgreSQLRules
 package import XMLTree
 

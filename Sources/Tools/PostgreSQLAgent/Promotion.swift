@@ -1,10 +1,10 @@
+internal import Basics
 internal import CIBReading
 internal import CLibPQ
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
 internal import Glibc
+internal import Linux
 internal import PostgreSQLRules
+internal import ToolSupport
 
 /// The action `promote`, which is the only way in which the agent makes a server writable.
 struct Promotion {

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// The child processes of this process, as listed in /proc.
 package enum Children {

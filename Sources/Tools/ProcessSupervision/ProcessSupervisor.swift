@@ -1,12 +1,11 @@
-internal import AgentRunner
 internal import Agents
+internal import Basics
 internal import CLinux
-internal import ClusterTypes
 package import CorosyncIPC
-internal import EventLoop
 internal import Glibc
+internal import Linux
+internal import ResourceHost
 package import Supervision
-internal import SystemAccess
 
 /// Runs a command under a ``Supervisor``. This is the I/O layer, which starts processes, runs timers and talks to the
 /// daemon.

@@ -1,9 +1,8 @@
+internal import Basics
 internal import CLinux
-internal import ClusterTypes
-internal import EventLoop
 internal import Glibc
+internal import Linux
 internal import Supervision
-internal import SystemAccess
 
 /// One run of the supervised command: its process, its heartbeat, and the cleanup of its descendants.
 final class SupervisedInstance {

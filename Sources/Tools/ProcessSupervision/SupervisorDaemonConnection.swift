@@ -1,10 +1,9 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
-internal import CorosyncClient
+internal import Basics
+internal import CorosyncConf
 internal import CorosyncIPC
-internal import EventLoop
+internal import CorosyncServices
 internal import Glibc
-internal import LocalServices
+internal import Linux
 internal import Supervision
 
 /// The supervisor's connection to the local daemon. It publishes the command's state in the cmap and tracks quorum.

@@ -1,9 +1,9 @@
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 internal import Glibc
+internal import Linux
 internal import Scheduler
-internal import SystemAccess
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// Runs the scheduler on every CIB in a directory, in reverse name order, and reports the CPU time for each.

@@ -1,8 +1,8 @@
+internal import Basics
 internal import CIB
-internal import ClusterTypes
+internal import Linux
 internal import Scheduler
-internal import SystemAccess
-internal import ToolReports
+internal import ToolSupport
 internal import TransitionGraph
 internal import XMLTree
 

@@ -1,7 +1,7 @@
-internal import ClusterTypes
+internal import Basics
 internal import Glibc
-internal import SystemAccess
-package import ToolReports
+internal import Linux
+package import ToolSupport
 internal import XMLTree
 
 /// Runs `crm_simulate` and returns its exit status.

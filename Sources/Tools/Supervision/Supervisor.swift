@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The state machine that supervises one command: restarts, health checks, quorum and shutdown.
 ///

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// Replaces this process with `lockstep-witness`. Returns an exit status only if that fails.
 func runWitnessProgram(arguments: [String]) -> Int32 {

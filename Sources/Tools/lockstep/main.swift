@@ -1,17 +1,15 @@
-internal import ClusterConfiguration
-internal import ClusterSession
-internal import ClusterShell
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ConfigurationConversion
+internal import Basics
+internal import CRMShell
+internal import CommandSession
+internal import CorosyncConf
 internal import CorosyncIPC
 internal import CorosyncTools
 internal import Demonstration
 internal import Glibc
+internal import Linux
 internal import PacemakerTools
 internal import SimulateCommand
-internal import SystemAccess
-internal import ToolReports
+internal import ToolSupport
 
 signal(SIGPIPE, SIG_IGN)
 // If the parent ignored SIGCHLD, the exit status of child processes would be lost.

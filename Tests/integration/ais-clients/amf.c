@@ -11,7 +11,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* The agents' side. Sources/AIS/AISComponents documents the requests. */
+/* The agents' side. Sources/AIS/AISServices/Components documents the requests. */
 
 enum { INSTANTIATE = 32, WAIT, TERMINATE, FORGET, PROCESS_EXITED, ASSIGN };
 enum { REGISTERED = 2, TERMINATING, TERMINATED, FAILED };

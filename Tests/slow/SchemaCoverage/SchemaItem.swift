@@ -1,5 +1,5 @@
+import Basics
 import CIB
-import ClusterTypes
 import XMLTree
 
 /// An item that can appear in a configuration, with its possible values.

@@ -5,17 +5,17 @@ import Testing
 @Suite struct SourceRules {
     /// The targets that contain only pure logic. They may not import I/O code or system libraries.
     static let cores: Set<String> = [
-        "AISCheckpoints", "AISComponents", "AISEvents", "AISLocks", "AISMembership", "AISNode", "AISQueues", "AISTypes",
-        "Agents", "APIMessages", "CIB", "CIBReading", "ClusterConfiguration", "ClusterTypes", "Executor", "Fencing",
-        "AccessControl", "Incidents", "URLText",
-        "JSONText", "NetworkConditions", "PostgreSQLRules", "WitnessProtocol",
-        "Kronosnet", "LocalServices", "Messaging", "PacemakerServices", "RemoteExecution", "Replication",
-        "ResourceManager", "Scheduler", "Supervision", "Totem",
-        "TransitionGraph",
+        "AccessControl", "Agents", "AISNode", "AISServices", "APIMessages", "Basics", "CIB", "CIBReading",
+        "CorosyncConf", "CorosyncServices", "Executor", "Explanation", "Fencing", "Incidents", "JSONText", "Kronosnet",
+        "Messaging",
+        "NetworkConditions", "PacemakerServices", "PostgreSQLRules", "Replication", "ResourceManager", "Scheduler",
+        "Supervision", "Totem", "TransitionGraph", "WitnessProtocol",
     ]
-    static let allowedInCores: Set<String> = cores.union([
-        "CJansson", "DequeModule", "HeapModule", "Invariants", "RegularExpressions", "XMLTree",
-    ])
+    static let allowedInCores: Set<String> = cores.union(["CJansson", "DequeModule", "HeapModule", "XMLTree"])
+    /// The files of cores that call the C library: to abort at a violated invariant, and for `regexec(3)`.
+    static let callersOfC: Set<String> = [
+        "Basics/Invariants/InvariantViolations.swift", "Basics/RegularExpressions/PatternExpression.swift",
+    ]
 
     /// The layers under `Sources/`, each with the lower layers that it may import.
     static let below: [String: Set<String>] = [
@@ -61,7 +61,8 @@ import Testing
     }
 
     @Test func pureLogicTargetsImportNoIOModules() {
-        for file in Self.sources where Self.cores.contains(file.target) {
+        for file in Self.sources
+        where Self.cores.contains(file.target) && !Self.callersOfC.contains(file.testDescription) {
             for (line, module) in file.imports {
                 #expect(Self.allowedInCores.contains(module), "\(file.testDescription):\(line) imports \(module)")
             }
@@ -75,7 +76,7 @@ import Testing
         }
         #expect(
             users.filter { $0.target != "Explanation" }.map(\.testDescription) == [
-                "NodeRuntime/SchedulerWorker/WorkerProgram.swift"
+                "Daemon/SchedulerWorker/WorkerProgram.swift"
             ])
     }
 

@@ -15,7 +15,7 @@ import Testing
         }
     }
 
-    /// Other layers use `File`, `Directory` and `Subprocess` from SystemAccess.
+    /// Other layers use `File`, `Directory` and `Subprocess` from the Linux module.
     @Test func onlyTheLowestLayerCallsRestrictedPOSIXFunctionsDirectly() throws {
         let calls =
             "fsync|fdatasync|rename|renameat2?|opendir|fdopendir|scandir|posix_spawnp?|v?fork|popen|lockstep_spawn"

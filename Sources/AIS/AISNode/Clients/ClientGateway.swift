@@ -1,5 +1,5 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 
 /// Takes the requests of this node's clients and queues them for the log. It also ends their sessions.
 struct ClientGateway: Sendable {

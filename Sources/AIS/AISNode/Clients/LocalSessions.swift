@@ -1,5 +1,5 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 
 /// The sessions of this node's clients.
 struct LocalSessions: Sendable {

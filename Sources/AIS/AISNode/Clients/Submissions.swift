@@ -1,7 +1,6 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+internal import Basics
 import DequeModule
-internal import Invariants
 
 /// This node's log entries, from the arrival of a request until its entry has been applied.
 struct Submissions: Sendable {

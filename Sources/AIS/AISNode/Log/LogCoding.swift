@@ -1,5 +1,5 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 
 // The binary form of the log. Changing it requires a new protocol version; see docs/development/protocol.md.
 

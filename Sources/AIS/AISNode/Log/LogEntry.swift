@@ -1,5 +1,5 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 
 /// One step in the history that all nodes share.
 struct LogEntry: Sendable {

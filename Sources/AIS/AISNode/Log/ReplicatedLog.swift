@@ -1,7 +1,6 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+internal import Basics
 import DequeModule
-internal import Invariants
 
 /// A node's copy of the shared history: the applied state, followed by the entries that have not been applied yet.
 ///

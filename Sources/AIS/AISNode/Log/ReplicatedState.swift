@@ -1,5 +1,5 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 
 /// The result of applying the log up to some position.
 struct ReplicatedState: Sendable {

@@ -1,5 +1,5 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 import Replication
 
 /// A message between the AIS replicas of different nodes. Each is valid only in the view in which it was sent.

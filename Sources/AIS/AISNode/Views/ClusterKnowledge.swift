@@ -1,5 +1,5 @@
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 
 /// What this node has been told about the cluster by its configuration, messaging layer and resource manager.
 struct ClusterKnowledge: Sendable {

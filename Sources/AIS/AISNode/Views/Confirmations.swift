@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Tracks how much of the log all members of a view have, and decides when this member sends a confirmation.
 ///

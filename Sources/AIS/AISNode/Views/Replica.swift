@@ -1,6 +1,5 @@
-import AISTypes
-import ClusterTypes
-internal import Invariants
+import AISServices
+internal import Basics
 import Replication
 
 /// Keeps this node's log equal to those of the other members, and applies the entries that all of them have.

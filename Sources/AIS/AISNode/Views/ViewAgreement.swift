@@ -1,5 +1,4 @@
-import ClusterTypes
-internal import Invariants
+internal import Basics
 import Replication
 
 /// Whether the services can be used on this node.

@@ -1,4 +1,4 @@
-// Starts child processes. Swift code uses `Subprocess` in SystemAccess, which documents the options.
+// Starts child processes. Swift code uses `Subprocess` in the Linux module, which documents the options.
 #pragma once
 #include <stdbool.h>
 #include <sys/types.h>

@@ -1,5 +1,5 @@
-internal import AISTypes
-internal import ClusterTypes
+internal import AISServices
+internal import Basics
 
 /// Checks what the AIS services tell their clients. It knows nothing of their internal state.
 ///

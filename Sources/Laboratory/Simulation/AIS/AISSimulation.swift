@@ -1,9 +1,6 @@
-internal import AISCheckpoints
-internal import AISLocks
 internal import AISNode
-internal import AISQueues
-internal import AISTypes
-internal import ClusterTypes
+internal import AISServices
+internal import Basics
 internal import Messaging
 internal import Replication
 internal import ResourceManager

@@ -1,8 +1,5 @@
-internal import AISCheckpoints
-internal import AISLocks
-internal import AISQueues
-internal import AISTypes
-internal import ClusterTypes
+internal import AISServices
+internal import Basics
 
 /// A client of the AIS services. It has one session, and does one thing after another until that ends.
 final class SimulatedApplication {

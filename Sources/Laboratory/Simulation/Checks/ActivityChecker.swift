@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Checks that no resource is started while it runs on another node, or before its previous node has stopped it or been
 /// fenced.

@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 internal import XMLTree
 
 /// Checks that acknowledged configuration changes are durable and that all CIB replicas converge.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Checks that a CPG client is told whenever a member of its group drops out of the Totem ring, even if that member has
 /// already rejoined.

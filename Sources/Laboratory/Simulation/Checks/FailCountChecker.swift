@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 internal import XMLTree
 
 /// Checks that the cluster keeps its fail counts after a node with an empty disk joins.

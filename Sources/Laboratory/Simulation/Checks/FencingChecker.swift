@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Checks each fencing action against the injected faults: there must be a reason to fence the target, and it must not
 /// be fenced twice for the same reason.

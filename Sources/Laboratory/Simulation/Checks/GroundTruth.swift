@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Records the faults that could make each node appear dead, and how long each node has been healthy.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Records the messages that CPG clients send and receive, and checks two guarantees:
 ///

@@ -1,7 +1,7 @@
 internal import APIMessages
 internal import Agents
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 internal import Incidents
 internal import JSONText
 internal import ResourceManager

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Checks the quorum state reported to nodes: two partitions are never quorate at once, and a ring ID is never reused.
 struct QuorumChecker {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Checks that messages are retransmitted only when they were lost. A retransmission storm keeps a slow network
 /// congested.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import Totem
 
 // Checks each node's configuration changes, and the guarantees for nodes that move to the next ring together.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Checks that the members of a CPG group see the same membership changes. Two clients in the same Totem ring must
 /// receive identical member lists (views) for as long as both are in the group.

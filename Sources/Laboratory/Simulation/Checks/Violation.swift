@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A failed check and the simulated time at which it failed.
 package struct Violation: Sendable, Equatable, CustomStringConvertible {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Checks that no node counts as fenced by its watchdog before it has actually been reset.
 struct WatchdogChecker {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Additional faults and load for the messaging layer, on top of the basic random faults. They are chosen from the
 /// seed.

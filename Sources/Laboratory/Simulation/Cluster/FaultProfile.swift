@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The extra faults of a simulation with `--hard`: badly timed failures and administrator actions, on top of the basic
 /// random faults. They are chosen from the seed. Each run leaves some kinds out, so that one kind of fault cannot mask

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Packets that the network attacker has captured and can replay.
 struct CapturedPackets {

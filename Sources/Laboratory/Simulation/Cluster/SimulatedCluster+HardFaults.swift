@@ -1,6 +1,6 @@
 internal import APIMessages
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 internal import Fencing
 internal import Messaging
 internal import ResourceManager

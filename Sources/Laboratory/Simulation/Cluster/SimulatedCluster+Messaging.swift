@@ -1,5 +1,5 @@
-internal import ClusterTypes
-internal import LocalServices
+internal import Basics
+internal import CorosyncServices
 internal import Messaging
 internal import ResourceManager
 internal import Totem

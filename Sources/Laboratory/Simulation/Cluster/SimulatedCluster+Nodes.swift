@@ -1,6 +1,6 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
-internal import LocalServices
+internal import Basics
+internal import CorosyncConf
+internal import CorosyncServices
 internal import Messaging
 internal import Totem
 

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import Replication
 internal import ResourceManager
 

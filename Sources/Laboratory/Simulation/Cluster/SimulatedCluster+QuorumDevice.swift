@@ -1,5 +1,5 @@
-internal import ClusterTypes
-internal import LocalServices
+internal import Basics
+internal import CorosyncServices
 internal import Messaging
 
 /// A simulated corosync-qnetd server, which the quorum device of each node connects to.

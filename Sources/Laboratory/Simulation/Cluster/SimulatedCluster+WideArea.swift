@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // The `wide-area` scope: a poor network with no other faults, so any ring change is a false failure detection.
 extension SimulatedCluster {

@@ -1,7 +1,7 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import Basics
+internal import CorosyncConf
+internal import CorosyncServices
 internal import Fencing
-internal import LocalServices
 internal import Messaging
 internal import ResourceManager
 internal import WitnessProtocol

@@ -1,6 +1,6 @@
+internal import Basics
 internal import CIB
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import CorosyncConf
 internal import Messaging
 
 /// A deterministic simulation of a cluster in one process. The network, disks and clocks are all driven by a seed.

@@ -1,7 +1,7 @@
+internal import Basics
 internal import CIB
-internal import ClusterTypes
+internal import CorosyncServices
 internal import Fencing
-internal import LocalServices
 
 /// A simulated node: its daemon's state while it is up, and the data on its disk, which survives a crash.
 ///

@@ -1,5 +1,5 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import Basics
+internal import CorosyncConf
 internal import Messaging
 
 /// The votes and quorum options of a simulated cluster, chosen from the seed.

@@ -1,4 +1,4 @@
-internal import LocalServices
+internal import CorosyncServices
 internal import Messaging
 
 /// A scheduled event in the simulation. Nodes are identified by index.

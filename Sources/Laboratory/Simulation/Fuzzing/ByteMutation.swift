@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Corrupts bytes in ways that tend to expose decoder bugs: boundary values, wrong lengths and counts, truncation and
 /// splicing.

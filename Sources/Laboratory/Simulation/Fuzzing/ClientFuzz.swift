@@ -1,7 +1,7 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
-internal import CorosyncClient
-internal import LocalServices
+internal import Basics
+internal import CorosyncConf
+internal import CorosyncIPC
+internal import CorosyncServices
 internal import Messaging
 internal import Totem
 

@@ -1,5 +1,5 @@
-internal import ClusterTypes
-internal import LocalServices
+internal import Basics
+internal import CorosyncServices
 
 /// Generates random IPC requests of every type for every Corosync service, in the format that Corosync's libraries use.
 ///

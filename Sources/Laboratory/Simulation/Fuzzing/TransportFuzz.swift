@@ -1,5 +1,5 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import Basics
+internal import CorosyncConf
 internal import Kronosnet
 internal import PacketCryptography
 

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import HeapModule
 
 /// The pending events of a simulation, ordered by time and then by insertion order.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// A network that drops, duplicates, delays and reorders packets, and can block each direction of a link separately.
 struct SimulatedNetwork {

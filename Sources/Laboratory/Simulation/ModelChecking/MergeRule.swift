@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 
 /// The CIB replication rules that a `MergeModel` checks. They can be the current rules, or earlier rules that are known
 /// to lose acknowledged changes.

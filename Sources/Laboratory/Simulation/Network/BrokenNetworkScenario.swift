@@ -1,5 +1,5 @@
-internal import ClusterTypes
-internal import LocalServices
+internal import Basics
+internal import CorosyncServices
 internal import Messaging
 
 /// The run of `--broken-network`: the nodes are healthy, and the connectivity between them changes at random.

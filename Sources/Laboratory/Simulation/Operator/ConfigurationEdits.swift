@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 internal import XMLTree
 
 /// The CIB edits that commands send, and the parts of the configuration that they create.

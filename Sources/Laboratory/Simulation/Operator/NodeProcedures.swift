@@ -1,9 +1,9 @@
 internal import APIMessages
+internal import Basics
 internal import CIB
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import CorosyncConf
+internal import CorosyncServices
 internal import Fencing
-internal import LocalServices
 internal import Messaging
 internal import ResourceManager
 internal import WitnessProtocol

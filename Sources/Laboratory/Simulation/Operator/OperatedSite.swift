@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The properties of a cluster with a random operator that are chosen from the seed and never change.
 struct OperatedSite {

@@ -1,7 +1,7 @@
 internal import APIMessages
+internal import Basics
 internal import CIB
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import CorosyncConf
 internal import ResourceManager
 internal import XMLTree
 

@@ -1,5 +1,5 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import Basics
+internal import CorosyncConf
 internal import Messaging
 
 /// A host's corosync.conf, which the daemon's own code parses and edits. It determines the node list, the quorum rules

@@ -1,7 +1,7 @@
 internal import APIMessages
-internal import ClusterConfiguration
-internal import ClusterTypes
-internal import LocalServices
+internal import Basics
+internal import CorosyncConf
+internal import CorosyncServices
 internal import Messaging
 internal import ResourceManager
 

@@ -1,8 +1,8 @@
 internal import APIMessages
+internal import Basics
 internal import CIB
-internal import ClusterCommands
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import CRMCommands
+internal import CorosyncConf
 internal import ResourceManager
 internal import Scheduler
 internal import XMLTree

@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// The effect that a simulated agent has on its own node or another node when it completes.
 enum AgentTask {

@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 
 /// The starts, stops, promotions and demotions that are in progress on a host, and the daemon's journal of them. Both
 /// outlive the daemon, but not the boot.

@@ -1,6 +1,6 @@
 internal import APIMessages
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 internal import ResourceManager
 
 extension SimulatedCluster {

@@ -1,5 +1,5 @@
 internal import APIMessages
-internal import ClusterTypes
+internal import Basics
 internal import ResourceManager
 
 /// A disk that completes no write until it is thawed, as during a snapshot or after the loss of a storage path.

@@ -1,10 +1,9 @@
 internal import Agents
+internal import Basics
 internal import CIB
-internal import ClusterTypes
+internal import CorosyncServices
 internal import Executor
-internal import LocalServices
 internal import Messaging
-internal import RemoteExecution
 internal import ResourceManager
 internal import Scheduler
 internal import TransitionGraph

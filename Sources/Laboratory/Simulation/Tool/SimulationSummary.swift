@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The combined statistics of many simulations.
 struct SimulationSummary: Sendable {

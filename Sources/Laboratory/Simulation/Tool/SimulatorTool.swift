@@ -1,7 +1,7 @@
 internal import ArgumentParser
-internal import ClusterTypes
+internal import Basics
+internal import Linux
 internal import Synchronization
-internal import SystemAccess
 
 /// The entry point of `lockstep-simulator`. It runs seeds on several threads and reports violations.
 package enum SimulatorTool {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import JSONText
 
 /// Reads and writes the bodies of requests that set a node attribute or a secret.

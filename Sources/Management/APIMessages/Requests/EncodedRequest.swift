@@ -1,7 +1,6 @@
-internal import ClusterTypes
+internal import Basics
 internal import Fencing
 internal import JSONText
-internal import URLText
 internal import XMLTree
 
 /// A client request in the form in which it is sent over HTTP. `Route` decodes it on the server.

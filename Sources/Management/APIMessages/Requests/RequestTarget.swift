@@ -1,5 +1,4 @@
-internal import ClusterTypes
-internal import URLText
+internal import Basics
 
 /// The decoded path segments and query parameters of a request URL.
 struct RequestTarget: Equatable {

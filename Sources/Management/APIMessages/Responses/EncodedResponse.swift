@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 internal import Fencing
 package import JSONText
 internal import NetworkConditions

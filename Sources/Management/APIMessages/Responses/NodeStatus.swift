@@ -1,5 +1,5 @@
+package import Basics
 package import CIB
-package import ClusterTypes
 package import Fencing
 package import NetworkConditions
 

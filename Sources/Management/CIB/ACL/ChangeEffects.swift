@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 internal import XMLTree
 
 /// Checks a restricted user's change by what it does, after the ACLs have permitted the elements that it touches.

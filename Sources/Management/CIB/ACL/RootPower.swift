@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 package import XMLTree
 
 /// A part of the configuration that lets a user who may write it run programs as root.

@@ -1,4 +1,4 @@
-internal import RegularExpressions
+internal import Basics
 package import XMLTree
 
 /// The limits on what clients may store in the CIB.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 internal import XMLTree
 
 extension CIBDocument {

@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 /// The parts of the CIB that only the cluster may change: node membership, node names and operation history.

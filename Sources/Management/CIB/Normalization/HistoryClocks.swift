@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 package import XMLTree
 
 /// Converts the times in the scheduler's copy of the CIB to this node's clock.

@@ -1,5 +1,4 @@
-package import ClusterTypes
-internal import Invariants
+package import Basics
 package import Replication
 
 /// One node's copy of the CIB, kept identical to the other members' copies by totally ordered multicast.

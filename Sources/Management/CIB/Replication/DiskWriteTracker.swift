@@ -1,5 +1,4 @@
-internal import ClusterTypes
-internal import Invariants
+internal import Basics
 
 /// Tracks which configuration changes each member has written to disk, and which requests are waiting for those writes.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Determines whether a partition is primary, meaning that no other partition can act for the cluster at the same time.
 /// Only nodes whose resource manager has joined count as members.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Identifies a change request. The requester chooses it, and it is unique on its node while the request is pending.
 package struct CIBRequestID: Hashable, Sendable, RawRepresentable {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The rank of one copy of the CIB when partitions merge. The members continue with the highest-ranked copy.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 /// An index of the IDs in a configuration.

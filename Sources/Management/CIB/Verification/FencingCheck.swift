@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 internal import XMLTree
 
 /// Detects that no resources can start because fencing is enabled but neither a fence device nor a watchdog is

@@ -1,6 +1,6 @@
 internal import Agents
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 internal import XMLTree
 
 /// Finds unknown options and invalid values in cluster options, meta-attributes, operations and fence device

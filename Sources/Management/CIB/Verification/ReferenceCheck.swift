@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 /// Finds references to elements that do not exist or are of the wrong kind.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 /// A setting that the schema allows but Lockstep does not support.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Draws a placement table as SVG, with a row per resource, a column per node, and the chosen cell filled.
 package struct PlacementDiagram {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import JSONText
 package import Scheduler
 

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Formats a placement table for a terminal.
 package struct PlacementText {

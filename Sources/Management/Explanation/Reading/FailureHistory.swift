@@ -1,5 +1,5 @@
 import Agents
-import ClusterTypes
+import Basics
 import XMLTree
 
 /// The failed operations and fail counts recorded in the CIB status section.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Scheduler
 
 // Traces an action back to the root cause of its being required or blocked.

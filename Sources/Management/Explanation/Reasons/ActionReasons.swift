@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Scheduler
 
 // Explains why a resource is started, stopped, moved or restarted in this transition.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Scheduler
 
 // Explains why an instance of a promotable clone is or is not promoted.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Scheduler
 
 /// Builds the explanation for one primitive or clone instance from the reasons that the scheduler recorded.

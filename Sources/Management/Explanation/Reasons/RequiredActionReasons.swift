@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Scheduler
 
 // Explains the actions that do not change where or how a resource runs: probes, recurring monitors and cleanups.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 package import JSONText
 
 extension Explanation {

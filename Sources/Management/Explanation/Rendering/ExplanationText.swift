@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The highlighting for a piece of text in color output.
 package enum ExplanationStyle: Sendable { case heading, chosen, rejected, quiet }
@@ -179,7 +179,7 @@ package struct ExplanationText {
 
     private func wrapped(_ text: String, indent: Int, hanging: Int) -> [String] {
         let line = String(repeating: " ", count: indent) + text
-        return ClusterTypes.wrapped(line, to: width, hanging: min(hanging, (width - 1) / 2))
+        return Basics.wrapped(line, to: width, hanging: min(hanging, (width - 1) / 2))
             .split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     }
 }

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import XMLTree
 
 /// A small CIB change that an administrator could make. `lockstep explain` simulates it to report how it would affect a

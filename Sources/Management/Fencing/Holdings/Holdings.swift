@@ -1,4 +1,4 @@
-internal import Invariants
+internal import Basics
 
 /// The record of what each node may still hold. Recovery, watchdog fencing, the locks, rejoining and the removal of a
 /// node all ask this type, and it releases a node's work only on a ``Holding/Proof``. That a daemon is gone is no proof.

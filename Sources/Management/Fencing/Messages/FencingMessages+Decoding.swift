@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 extension FencingAction {
     init(from reader: inout ByteReader) throws(DecodingFailure) {

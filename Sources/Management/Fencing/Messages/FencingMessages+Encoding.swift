@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 extension TargetIncarnation {
     func write(to writer: inout ByteWriter) {

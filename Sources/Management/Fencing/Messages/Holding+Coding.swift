@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 extension HostIdentity {
     fileprivate static func write(_ host: HostIdentity?, to writer: inout ByteWriter) {

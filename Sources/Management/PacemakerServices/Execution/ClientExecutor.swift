@@ -1,5 +1,5 @@
 import Agents
-import ClusterTypes
+import Basics
 import DequeModule
 import Executor
 import Fencing

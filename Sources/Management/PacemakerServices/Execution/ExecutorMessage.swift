@@ -1,5 +1,5 @@
 internal import Agents
-import ClusterTypes
+import Basics
 import Executor
 import XMLTree
 

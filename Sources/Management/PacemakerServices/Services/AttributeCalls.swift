@@ -1,6 +1,5 @@
 internal import APIMessages
-import ClusterTypes
-import RegularExpressions
+import Basics
 import ResourceManager
 import XMLTree
 

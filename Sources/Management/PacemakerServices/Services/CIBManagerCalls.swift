@@ -1,7 +1,7 @@
 internal import APIMessages
 internal import AccessControl
+import Basics
 import CIB
-import ClusterTypes
 import ResourceManager
 import XMLTree
 

@@ -1,7 +1,7 @@
 internal import APIMessages
 internal import AccessControl
 import Agents
-import ClusterTypes
+import Basics
 import ResourceManager
 import XMLTree
 

@@ -1,5 +1,5 @@
 internal import APIMessages
-import ClusterTypes
+import Basics
 import Fencing
 import ResourceManager
 import XMLTree

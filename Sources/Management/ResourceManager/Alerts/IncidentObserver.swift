@@ -1,7 +1,7 @@
 internal import APIMessages
 import Agents
+import Basics
 import CIBReading
-import ClusterTypes
 import Executor
 import Fencing
 import Incidents

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Incidents
 
 /// What the members tell each other so that exactly one of them delivers each message about an incident.

@@ -1,5 +1,5 @@
+import Basics
 import CIB
-import ClusterTypes
 
 /// Remembers transient node attributes that have no place in the CIB or in `AttributeStore`. Each entry is called a
 /// note. There are two kinds:

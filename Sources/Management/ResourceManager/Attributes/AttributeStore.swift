@@ -1,6 +1,6 @@
 internal import APIMessages
+import Basics
 import CIB
-import ClusterTypes
 
 /// Stores private and dampened transient node attributes. Private attributes are never written to the CIB. Dampened
 /// ones are written once they have been unchanged for their dampening delay.

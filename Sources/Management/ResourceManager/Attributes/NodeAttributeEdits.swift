@@ -1,6 +1,6 @@
 internal import APIMessages
+import Basics
 import CIB
-import ClusterTypes
 import XMLTree
 
 /// Translates a change of a node attribute into CIB operations.

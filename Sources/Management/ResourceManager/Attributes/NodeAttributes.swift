@@ -1,6 +1,6 @@
 internal import APIMessages
+import Basics
 import CIB
-import ClusterTypes
 import XMLTree
 
 /// Manages the transient node attributes that are not in the CIB, or not yet: private and dampened attributes, deleted

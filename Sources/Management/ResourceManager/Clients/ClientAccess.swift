@@ -1,7 +1,7 @@
 internal import APIMessages
 internal import AccessControl
+import Basics
 import CIB
-import ClusterTypes
 import XMLTree
 
 /// Applies the `AccessPolicy` to one client's request, without changing anything.

@@ -1,8 +1,8 @@
 internal import APIMessages
 internal import AccessControl
 import Agents
+import Basics
 import CIB
-import ClusterTypes
 import Fencing
 import XMLTree
 

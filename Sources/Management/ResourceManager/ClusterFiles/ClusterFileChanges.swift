@@ -1,5 +1,5 @@
 internal import APIMessages
-import ClusterTypes
+import Basics
 
 /// Coordinates changes to corosync.conf (node list, addresses, cluster name) and the authentication key on all nodes.
 struct ClusterFileChanges: Sendable {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A request to all members to change corosync.conf or the authentication key. It is sent twice: first as a dry run,
 /// then for real.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Collects the members' answers to a change of corosync.conf or the key, on the node that requested it.
 ///

@@ -1,6 +1,6 @@
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
 import Fencing
 import XMLTree
 

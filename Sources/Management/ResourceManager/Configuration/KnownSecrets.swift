@@ -1,6 +1,6 @@
 internal import AccessControl
 import Agents
-import ClusterTypes
+import Basics
 import XMLTree
 
 /// The secrets that this node stores, and the passwords that the configuration has in plain text.

@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIB
-import ClusterTypes
 import Executor
 import Fencing
 import TransitionGraph

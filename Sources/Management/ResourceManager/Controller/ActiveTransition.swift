@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Executor
 import TransitionGraph
 

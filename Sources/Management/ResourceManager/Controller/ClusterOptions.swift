@@ -1,5 +1,5 @@
+import Basics
 import CIB
-import ClusterTypes
 import XMLTree
 
 /// The cluster options that the controller uses.

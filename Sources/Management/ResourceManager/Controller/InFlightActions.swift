@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Executor
 
 /// The actions that have been requested and whose results have not been reported yet.

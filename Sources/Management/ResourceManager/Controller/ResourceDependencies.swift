@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIB
-import ClusterTypes
 import XMLTree
 
 /// Divides the resources into independent sets. Two resources are in the same set if a group, clone, bundle,

@@ -1,7 +1,7 @@
 internal import APIMessages
 import Agents
+import Basics
 import CIB
-import ClusterTypes
 import Fencing
 import XMLTree
 

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Fencing
 
 /// The grace period (`dc-deadtime`) for the nodes that are still absent when this node starts, or when quorum or

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Fencing
 
 /// On the DC, waits for the watchdog of a lost node so that its locks can pass on, when the scheduler has no reason to

@@ -1,6 +1,6 @@
 internal import APIMessages
+import Basics
 import CIB
-import ClusterTypes
 import Fencing
 import XMLTree
 

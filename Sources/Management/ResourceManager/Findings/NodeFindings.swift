@@ -1,6 +1,6 @@
 import APIMessages
 internal import AccessControl
-import ClusterTypes
+import Basics
 
 /// Shares what this node has found out about its resources and alerts, and keeps what the other members have shared.
 ///

@@ -1,9 +1,9 @@
 import APIMessages
 internal import AccessControl
 import Agents
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
 import Executor
 import XMLTree
 

@@ -1,6 +1,6 @@
 internal import Agents
+import Basics
 import CIB
-import ClusterTypes
 import Executor
 import XMLTree
 

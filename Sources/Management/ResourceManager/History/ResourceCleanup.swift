@@ -1,8 +1,8 @@
 internal import APIMessages
 import Agents
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
 import TransitionGraph
 import XMLTree
 

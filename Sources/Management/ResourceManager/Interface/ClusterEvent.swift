@@ -1,5 +1,5 @@
 internal import AccessControl
-package import ClusterTypes
+package import Basics
 package import Fencing
 package import Incidents
 package import JSONText

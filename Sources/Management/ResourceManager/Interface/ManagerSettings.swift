@@ -1,8 +1,7 @@
 package import Agents
-package import ClusterTypes
+package import Basics
 package import Executor
 package import Fencing
-internal import RemoteExecution
 package import Replication
 
 /// The startup settings of a resource manager, including its own identity and the configured nodes.

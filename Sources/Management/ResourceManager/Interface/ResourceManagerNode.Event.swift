@@ -1,10 +1,9 @@
 package import APIMessages
 package import Agents
+package import Basics
 package import CIB
-package import ClusterTypes
 package import Executor
 package import Fencing
-package import RemoteExecution
 package import XMLTree
 
 extension ResourceManagerNode {

@@ -1,7 +1,7 @@
 import Agents
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
 import Executor
 import XMLTree
 

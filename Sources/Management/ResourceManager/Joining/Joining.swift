@@ -1,7 +1,6 @@
 internal import APIMessages
+internal import Basics
 import CIB
-import ClusterTypes
-internal import Invariants
 import Replication
 import XMLTree
 

@@ -1,6 +1,5 @@
-import ClusterTypes
+internal import Basics
 import Fencing
-internal import Invariants
 import Replication
 import XMLTree
 

@@ -1,5 +1,5 @@
+import Basics
 import CIB
-import ClusterTypes
 import XMLTree
 
 /// The parts of the CIB that the DC always keeps correct: `have-quorum` and `dc-uuid` on the root element, and the

@@ -1,7 +1,7 @@
 internal import APIMessages
+import Basics
 internal import CIB
 internal import CIBReading
-import ClusterTypes
 import Fencing
 import NetworkConditions
 

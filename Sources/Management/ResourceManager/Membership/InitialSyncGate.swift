@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Keeps a newly started node from running resources until it has compared its CIB with another node's.
 ///

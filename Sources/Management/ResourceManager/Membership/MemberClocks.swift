@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Tracks the differences between the members' wall clocks. Membership and recovery do not depend on synchronized
 /// clocks (see `HistoryClocks`), but log timestamps, the event timeline and time-based rules do.

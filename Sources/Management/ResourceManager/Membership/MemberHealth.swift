@@ -1,5 +1,5 @@
 internal import APIMessages
-import ClusterTypes
+import Basics
 
 /// The load, clock, boot setting, defects and findings of each member, and the nodes whose packets cannot be
 /// authenticated.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The joins and departures that have not been published as cluster events yet.
 struct MembershipChanges: Sendable {

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// A node that has a `node_state` in the CIB. Its ID is the node ID of a cluster node, or the name of a remote node.
 protocol NodeStateOwner {

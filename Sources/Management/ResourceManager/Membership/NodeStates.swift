@@ -1,5 +1,5 @@
+import Basics
 import CIB
-import ClusterTypes
 import XMLTree
 
 /// Builds the CIB operations that write `node_state` elements, in the format of Pacemaker 2.1.5.

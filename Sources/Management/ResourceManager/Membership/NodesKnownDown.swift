@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Replication
 
 /// The nodes whose daemons were fenced or shut down cleanly, and have not rejoined since. Unlike a node that is merely

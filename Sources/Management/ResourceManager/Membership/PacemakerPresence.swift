@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 internal import Fencing
 import XMLTree
 

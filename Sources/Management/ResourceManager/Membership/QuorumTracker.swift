@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import XMLTree
 
 /// Tracks whether this node may act as part of a quorate partition. Normally this is the quorum state that the

@@ -1,6 +1,6 @@
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 /// Tells the messaging layer of a pair with a witness what only the resource manager knows. See docs/how-to/witness.md.

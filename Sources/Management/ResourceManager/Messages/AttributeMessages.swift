@@ -1,5 +1,5 @@
 internal import APIMessages
-import ClusterTypes
+import Basics
 
 // The wire format of private and dampened node attributes, and of changes to them.
 

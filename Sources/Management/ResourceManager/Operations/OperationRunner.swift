@@ -1,11 +1,10 @@
 import APIMessages
 import Agents
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
-import Executor
+internal import Executor
 import Fencing
-internal import RemoteExecution
 import XMLTree
 
 /// Runs this node's resource operations. It records their results in the CIB and reports them to all members, and does

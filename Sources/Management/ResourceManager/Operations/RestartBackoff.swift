@@ -1,6 +1,6 @@
 internal import APIMessages
 import Agents
-import ClusterTypes
+import Basics
 import Executor
 import TransitionGraph
 import XMLTree

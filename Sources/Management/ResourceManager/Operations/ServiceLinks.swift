@@ -1,8 +1,8 @@
 import APIMessages
 import Agents
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 /// Follows the carrier of the interfaces that address resources would use on this node.

@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIB
-import ClusterTypes
 import Executor
 
 /// Tracks the DC's work on every member: which actions are running, and whether the DC last reported being idle,

@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIB
-import ClusterTypes
 import Executor
 import XMLTree
 

@@ -1,10 +1,9 @@
 internal import AccessControl
 import Agents
+import Basics
 import CIB
 internal import CIBReading
-import ClusterTypes
 import Executor
-import RemoteExecution
 import XMLTree
 
 /// This node's connections to Pacemaker Remote nodes.

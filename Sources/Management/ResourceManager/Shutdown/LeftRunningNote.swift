@@ -1,5 +1,5 @@
+import Basics
 import CIB
-import ClusterTypes
 import XMLTree
 
 /// A permanent node attribute which says that a daemon has left resources running and disarmed its watchdog.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The scheduler's second phase: reads the configured constraints, adds the implicit ones of groups, clones and
 /// bundles, and computes the initial scores.

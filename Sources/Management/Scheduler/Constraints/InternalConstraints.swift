@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // The implicit constraints of each resource type.
 

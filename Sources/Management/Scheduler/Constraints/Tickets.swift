@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 extension ConstraintReader {

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // A colocation treats nodes as the same location if they have the same value for its `node-attribute`, which defaults
 // to the node name.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // Determines which colocations apply to a resource, and in what order.
 

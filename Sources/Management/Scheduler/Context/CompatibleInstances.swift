@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 
 // Matches up the instances of clones and bundles that are colocated or ordered with each other.
 

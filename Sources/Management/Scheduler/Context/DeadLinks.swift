@@ -1,5 +1,5 @@
 import Agents
-import ClusterTypes
+import Basics
 
 /// A node on which the interface of a virtual IP address is dead, or has only just changed.
 struct DeadLink: Sendable {

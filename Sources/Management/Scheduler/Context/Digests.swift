@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 /// The result of comparing the parameter digests in an operation's history entry with those of the current

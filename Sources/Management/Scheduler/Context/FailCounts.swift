@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 // Fail counts are stored in the node attributes `fail-count-RESOURCE#OPERATION_INTERVAL` and `last-failure-…`.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// A node's `fail-count-RESOURCE#OPERATION_INTERVAL` and `last-failure-…` attributes, indexed by resource name. An
 /// attribute for `web:1` is listed under both `web:1` and `web`.

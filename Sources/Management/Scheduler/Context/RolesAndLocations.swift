@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // The current and next locations and roles of resources. For groups, clones and bundles, these are derived from their
 // children.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 extension DecidingPhase {
     /// Assigns a resource to the node `wanted`, or to no node if that is `nil`. Returns whether the assignment changed.

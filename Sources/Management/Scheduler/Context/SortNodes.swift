@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 
 // Sorts nodes by preference. This runs for every resource, so each node's sort keys are looked up only once.
 

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // Unclean nodes, on which the state of resources is unknown.
 

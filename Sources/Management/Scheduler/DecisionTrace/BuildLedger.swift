@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 extension PlanReader {
     /// Returns the record of the scheduler's reasoning, or `nil` if no explanation was requested.

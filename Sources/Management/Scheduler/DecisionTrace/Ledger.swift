@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A record of the scheduler's reasoning: every score contribution, every node choice, and the reason for every action.
 ///

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Records the reasons for the scheduler's decisions during a run. It exists only if an explanation was requested, so
 /// normal runs pay only for a `nil` check.

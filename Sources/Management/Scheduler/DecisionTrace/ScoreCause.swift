@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The cause of a change to a resource's score on a node.
 package enum ScoreCause: Sendable, Hashable {

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import TransitionGraph
 
 /// The scheduler's fifth phase: builds the transition graph from the planned actions that are needed and can run.

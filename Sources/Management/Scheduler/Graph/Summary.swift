@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import XMLTree
 
 // Builds the Transition Summary in Pacemaker's format.

@@ -1,5 +1,5 @@
 import Agents
-import ClusterTypes
+import Basics
 
 typealias ActionIndex = Index<Action>
 typealias EdgeIndex = Index<ActionEdge>

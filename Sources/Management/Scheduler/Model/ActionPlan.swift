@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// All actions considered by the scheduler, and the orderings between them. Memory use is linear in the number of
 /// actions plus orderings.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // Lookups of the instances and replicas of clones and bundles.
 

@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 /// The cluster's configuration and current state, as unpacked from the CIB by the scheduler's first phase.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// All constraints: those in the configuration, and those implied by groups, clones and bundles. This is the result of
 /// the scheduler's second phase.

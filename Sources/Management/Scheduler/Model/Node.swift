@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 typealias NodeIndex = Index<Node>
 

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// A resource's score on one node.
 struct NodeScore: Sendable, Equatable {

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The state shared by all scheduler phases: caches, and output collected for the caller.
 struct SharedPhaseState: Sendable {

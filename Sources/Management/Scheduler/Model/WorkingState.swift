@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The part of a resource's state that changes during a scheduler run, such as its next role and assigned node. It
 /// initially reflects the CIB.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // Turns the orderings between resources into edges between their actions, and propagates requirements along them.
 

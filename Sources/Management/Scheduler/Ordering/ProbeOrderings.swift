@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 
 // Orders probes before all actions that depend on knowing where a resource is active.
 

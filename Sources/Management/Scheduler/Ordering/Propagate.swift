@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Which of an ordering's two actions were changed by applying the ordering, for example by becoming required or
 /// unrunnable.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // Selects the required, runnable actions for the graph, and the inputs that each one waits for.
 

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 extension Planner {
     /// Returns an action's flags. For a group, clone or bundle, they are derived from the actions of its members or

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 extension Placer {
     /// Assigns a resource and all its members to nodes.

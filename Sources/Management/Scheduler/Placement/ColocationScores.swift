@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// What applying a colocation can change at the current stage of placement: the node of the dependent resource, only
 /// its role (if it already has a node), or nothing.

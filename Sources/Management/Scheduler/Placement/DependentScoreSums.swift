@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // In a long colocation chain, every resource needs the preferences of all its dependents. If the order of addition
 // cannot matter, they are summed once and cached. If it can (a sum reaches infinity along the way, or a row runs out of

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The scheduler's third phase: assigns every resource a role and, if it can run, a node.
 func place(_ state: ClusterState, _ constraints: ConstraintSet, _ shared: inout SharedPhaseState) -> Placement {

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // A dependent's node preferences, scaled by the colocation score, count toward its primary's scores.
 

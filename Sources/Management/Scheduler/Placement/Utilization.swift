@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 
 // Placement by utilization, which compares resource requirements with the nodes' remaining capacity.
 

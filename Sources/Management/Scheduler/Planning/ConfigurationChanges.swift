@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 // Handles agents and parameters that have changed since the operations in the history ran.

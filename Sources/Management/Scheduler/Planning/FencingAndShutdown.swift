@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 extension Planner {
     /// Schedules the fencing of unclean nodes and the requested node shutdowns. The DC goes last.

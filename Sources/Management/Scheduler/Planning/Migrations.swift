@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 extension Planner {
     func canMigrate(_ index: ResourceIndex, from current: NodeIndex) -> Bool {

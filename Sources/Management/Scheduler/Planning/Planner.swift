@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// Returns an initial plan with the actions that do not depend on placement, such as stopping failed resources, fencing
 /// nodes and reacting to changed parameters. `planActions` completes the plan after placement.

@@ -1,5 +1,5 @@
 import Agents
-import ClusterTypes
+import Basics
 
 // Schedules a probe (a one-time monitor) of each resource on each node where its state is unknown.
 

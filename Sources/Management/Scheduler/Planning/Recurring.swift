@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 // Schedules recurring operations when their resource starts, and cancels those that no longer match its role or

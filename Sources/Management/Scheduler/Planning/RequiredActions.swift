@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 extension Planner {
     mutating func plan(_ requiredAction: RequiredAction) {

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 // Unfencing: a fence device restores a node's access (to storage, for example) before resources that require it run
 // there.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import TransitionGraph
 
 extension PlanReader {

@@ -1,5 +1,5 @@
 package import Agents
-package import ClusterTypes
+package import Basics
 
 /// The current state of a cluster, as unpacked by the scheduler before it makes any decisions.
 ///

@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 // The optional parts of the status: node attributes, operation history, failures and bans.

@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 /// Builds the cluster status from the unpacked CIB.

@@ -1,5 +1,5 @@
 import Agents
-import ClusterTypes
+import Basics
 import TransitionGraph
 import XMLTree
 

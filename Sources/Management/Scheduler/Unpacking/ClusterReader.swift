@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The scheduler's first phase: unpacks the CIB into tables of nodes and resources.
 func readCluster(_ input: SchedulerInput, _ shared: inout SharedPhaseState) -> ClusterState {

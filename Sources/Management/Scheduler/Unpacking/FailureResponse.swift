@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// An `on-fail` response, in order of increasing severity. If a resource has several failures on a node, the most
 /// severe response applies.

@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 // Unpacks the history of live migrations. The resource may be active on the source, the target or both, or the

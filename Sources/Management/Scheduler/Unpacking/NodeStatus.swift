@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 // Unpacks the status section: tickets, node membership, and then resource histories.

@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 // Looks up and places the parts of a bundle: containers, IP addresses, connections and bundled resources.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// What the instances of a clone or bundle do in this transition. Each flag is set if it applies to at least one
 /// instance.

@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 
 extension Placer {
     mutating func colocate(_ dependent: ResourceIndex, withClone clone: ResourceIndex, _ colocation: Colocation)

@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 
 /// The notifications for one action of a clone with `notify=true`, such as its start. It holds the pseudo-actions that
 /// begin and end the pre- and post-notifications, and the `notify_*` variables passed to the agents.

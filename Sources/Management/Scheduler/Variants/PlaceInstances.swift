@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 
 // Assigns clone instances and bundle replicas to nodes, starting with those that can stay where they are.
 

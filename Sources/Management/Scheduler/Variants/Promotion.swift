@@ -1,6 +1,6 @@
 import Agents
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 // Chooses which instances of a promotable clone to promote, based on promotion scores and constraints.

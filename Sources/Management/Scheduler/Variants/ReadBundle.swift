@@ -1,5 +1,5 @@
+import Basics
 import CIBReading
-import ClusterTypes
 import XMLTree
 
 // Expands a bundle into its implicit resources. Each replica has a container, an optional IP address, and, if the

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The state of the connection to a remote node. `resting` means that the connection is temporarily unusable, because
 /// it is migrating or must be recovered from a host that is down.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 
 /// The nodes that get the instances of a clone or bundle with the meta-attribute `spread-over`.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Keeps data off a link for a while after it has recovered. The time doubles with each failure, so that a link that
 /// flaps disturbs the cluster less and less often.

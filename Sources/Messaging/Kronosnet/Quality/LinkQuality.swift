@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Decides whether a link is good enough to carry data alone: it answers promptly, loses few packets, and has not failed
 /// recently.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Follows the pings on one route, and notices within a few round trips that it no longer answers.
 ///

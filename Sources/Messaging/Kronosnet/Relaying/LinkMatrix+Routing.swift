@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 extension PathReading {
     var hasGoodLink: Bool { links.contains { $0.state == .up } }

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Decides which changes of the path to one peer are worth a log message.
 struct PathLog {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Finds a node that relays packets to a peer whose direct links do not answer, and watches that route.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Keeps the link matrix: decides when this node reports its links, and which reports of other nodes are current.
 ///

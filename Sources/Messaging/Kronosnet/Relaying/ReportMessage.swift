@@ -1,5 +1,5 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import Basics
+internal import CorosyncConf
 
 /// A node's link report as it is sent to the others. It is the payload of a data packet on
 /// ``WireFormat/reportChannel``, and so is authenticated, fragmented and protected against replay like Totem's packets.

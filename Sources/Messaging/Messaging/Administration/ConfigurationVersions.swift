@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Compares this node's `config_version` with those of the other nodes when it first joins them.
 ///

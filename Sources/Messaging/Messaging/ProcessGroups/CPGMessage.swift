@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// A message of Corosync's closed process group (CPG) service.
 ///

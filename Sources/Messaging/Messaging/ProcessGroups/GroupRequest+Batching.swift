@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 extension GroupRequest {
     /// Converts a process's requests to group requests, keeping their order. Consecutive messages to the same group are

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A local process's request to join, leave or send to a process group. The process ID and the group together identify
 /// the libcpg handle, because a process can have one handle for each of several groups.
@@ -18,7 +18,7 @@ package enum GroupRequest: Sendable, Equatable {
 /// received packet.
 ///
 /// This suits IPC clients, whose payloads are copied into shared memory immediately. The resource manager retains its
-/// messages, so it gets a ``ClusterTypes/GroupMessage`` with copied bytes instead.
+/// messages, so it gets a ``Basics/GroupMessage`` with copied bytes instead.
 package struct GroupDelivery: Sendable, Equatable {
     package var group: GroupName
     package var sender: GroupMember

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import Totem
 
 // Fast paths for batches of messages from one process to its group, whose headers differ only in two size fields.

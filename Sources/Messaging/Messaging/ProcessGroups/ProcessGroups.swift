@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Closed process groups (CPG): tracks which processes are in which group, identically on every node.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Decides when the resource manager's messages are sent: immediately under light load, and in batches under heavy
 /// load.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A vote change that an administrator or a client requests at runtime.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// One node's record of the quorum device's state. A client on each node, such as corosync-qdevice, asks an external
 /// arbitrator which partition gets the device's votes.

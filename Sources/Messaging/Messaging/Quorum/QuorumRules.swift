@@ -1,5 +1,5 @@
-package import ClusterConfiguration
-package import ClusterTypes
+package import Basics
+package import CorosyncConf
 
 /// This node's votequorum(5) settings.
 package struct QuorumRules: Sendable, Equatable {

@@ -1,5 +1,5 @@
-package import ClusterConfiguration
-package import ClusterTypes
+package import Basics
+package import CorosyncConf
 
 /// The full quorum status, as reported by votequorum_getinfo(3) and the `runtime.votequorum.*` keys.
 package struct QuorumStatus: Sendable, Equatable {

@@ -1,5 +1,5 @@
-internal import ClusterConfiguration
-internal import ClusterTypes
+internal import Basics
+internal import CorosyncConf
 
 /// Decides which half keeps quorum when a quorate partition splits evenly (`auto_tie_breaker`).
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 // The quorum calculation.
 extension VoteQuorum {

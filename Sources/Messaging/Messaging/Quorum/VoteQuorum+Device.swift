@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // The quorum device's votes, which count for the partition that an external arbitrator chooses.
 //

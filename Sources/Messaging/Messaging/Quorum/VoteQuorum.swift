@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Decides from the votes of the ring's members whether this partition is quorate.
 ///

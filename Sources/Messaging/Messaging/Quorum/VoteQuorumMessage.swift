@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A message of Corosync's votequorum service.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A change that the witness service of a two-node cluster makes to the quorum service.
 package enum WitnessUpdate: Sendable, Equatable {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The members of a new ring, and the nodes that joined or left since the previous ring. Only rings whose members
 /// finished exchanging their state (synchronization) are reported.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Synchronizes the state of each service (cmap, cpg, votequorum) among the members of a new ring before normal
 /// operation resumes.

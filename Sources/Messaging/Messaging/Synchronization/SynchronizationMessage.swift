@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The two messages of corosync's synchronization service.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The reason why a message could not be decoded.
 package enum MessageFailure: Error, Sendable, Equatable {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// Encodes a message in little-endian byte order, as Corosync does on a little-endian host.
 ///

@@ -1,5 +1,5 @@
+internal import Basics
 internal import DequeModule
-internal import Invariants
 
 /// The packets that are waiting for the token, oldest first.
 struct FrameQueue: Sendable, Equatable {

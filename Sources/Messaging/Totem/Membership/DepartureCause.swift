@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The reason why a member of the old ring is not in the new one, as far as this node knows.
 package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Tracks signs of life from the members of the current ring: when the last packet from each member arrived, and
 /// whether its host has since reported that the daemon has exited.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The reason why a node entered the gather phase to form a new ring.
 package enum GatherReason: Sendable, Equatable, CustomStringConvertible {

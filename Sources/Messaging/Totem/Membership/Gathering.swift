@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// A node's view of the membership while a new ring is forming: the known nodes, the failed nodes, and the nodes that
 /// agree with both lists.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Decides when a node that is proposed for a new ring is given up, and why.
 ///

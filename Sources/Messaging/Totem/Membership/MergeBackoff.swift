@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Delays attempts to merge with a node that this node can reach, but that another member of the ring cannot.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A small set of nodes that is kept in ascending order, so that iteration is deterministic.
 package struct NodeSet: Sendable, Equatable, CustomStringConvertible {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Tracks which other nodes the transport reports as reachable, and which of them the link matrix says to avoid.
 struct PeerLinks: Sendable {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Decides when to suspect the member that this node passes the token to.
 ///

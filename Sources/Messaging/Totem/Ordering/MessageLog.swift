@@ -1,5 +1,4 @@
-internal import ClusterTypes
-internal import Invariants
+internal import Basics
 
 /// The messages of one ring on one node, with the progress of their reception and delivery.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Reassembles fragmented messages from the frames of each sender.
 ///

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A batch of messages, each consisting of a fixed-size header and a payload.
 package struct MessageBatch: Sendable, Equatable {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Packs outgoing messages into frames. Small messages share a frame, and large ones are fragmented.
 ///

@@ -1,5 +1,4 @@
-package import ClusterTypes
-internal import Invariants
+package import Basics
 
 /// One node's Totem protocol for messages of up to 1 MiB. It adds packing and fragmentation to `RingProtocol`.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The state of the recovery phase, in which a new ring exchanges the messages of old rings before it is installed.
 ///

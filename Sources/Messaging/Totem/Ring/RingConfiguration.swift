@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// A membership change, which the Totem protocol calls a configuration change. Each new ring is reported in two steps:
 ///

@@ -1,5 +1,4 @@
-internal import ClusterTypes
-internal import Invariants
+internal import Basics
 
 /// What must hold for a `RingProtocol` at each step, whatever packets it has received.
 ///

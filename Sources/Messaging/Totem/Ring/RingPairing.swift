@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// What the token proves about the other node of a two-node cluster. A witness bases its leases on this.
 package struct RingPairing: Sendable {

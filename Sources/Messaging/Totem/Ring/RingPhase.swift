@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The phase of the ring protocol that a node is in, with the state that is valid in that phase only.
 enum RingPhase: Sendable {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // The commit phase, between consensus on the membership and recovery.
 extension RingProtocol {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // The gather phase, from a suspected membership change to consensus on the new membership.
 extension RingProtocol {

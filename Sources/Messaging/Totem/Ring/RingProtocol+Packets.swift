@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // Decodes incoming packets, and handles all types except the token and the commit token.
 extension RingProtocol {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // The recovery phase: old messages are exchanged in the new ring, which is then installed.
 extension RingProtocol {

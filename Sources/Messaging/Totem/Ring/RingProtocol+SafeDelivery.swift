@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // Safe messages with as few token visits as possible. Their sender usually has a client that waits for the delivery.
 extension RingProtocol {

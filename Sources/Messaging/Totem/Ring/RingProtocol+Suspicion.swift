@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // Suspicion of the successor, evidence of its failure, and pauses. Suspicion alone never changes the membership.
 extension RingProtocol {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // A timer may fire late or after it was cleared, so it is handled only if its deadline has passed.
 extension RingProtocol {

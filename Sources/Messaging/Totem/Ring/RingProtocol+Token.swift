@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 // A token visit: retransmit, request missing messages, send, forward the token, and deliver.
 extension RingProtocol {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The Totem single-ring protocol for one node: membership, total ordering, recovery and flow control. At this layer,
 /// each message is a single frame.

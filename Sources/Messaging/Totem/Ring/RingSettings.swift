@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The settings that a node needs to join a ring.
 package struct RingSettings: Sendable, Equatable {

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The Totem counters of one node since it started or since they were last reset.
 ///

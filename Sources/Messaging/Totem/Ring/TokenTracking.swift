@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// What a node remembers about the token. Each arrival of the token at this node is called a visit.
 struct TokenTracking: Sendable, Equatable {

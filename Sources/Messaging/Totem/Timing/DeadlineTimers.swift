@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Tracks the deadlines of the ring protocol's timers. Several deadlines move with every token rotation, and re-arming
 /// a real timer in the event loop each time would be expensive.

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Derives how an idle ring holds the token from the configured timeouts and the members of the ring.
 ///

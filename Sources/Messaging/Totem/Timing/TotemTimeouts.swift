@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The effective timeouts of the ring protocol. All nodes of a ring should use the same values.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The packet that circulates twice among the members of a new ring, after they have agreed on the membership. In the
 /// first rotation, each member records which ring it comes from and how many of that ring's messages it has. In the

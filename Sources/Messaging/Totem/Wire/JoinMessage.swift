@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The message in which a gathering node lists the nodes that it knows and those that it considers failed. A variant
 /// announces that the sender is leaving.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 
 /// The type of a packet. The raw value is its number on the wire.
 package enum PacketKind: UInt8, Sendable, CaseIterable {

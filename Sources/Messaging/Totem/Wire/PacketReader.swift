@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Reads the fields of a packet in sequence. Every read checks the remaining length first.
 struct PacketReader {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Writes the fields of a packet in little-endian byte order.
 struct PacketWriter {

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// Announces a ring to all reachable nodes, so that partitions find each other and merge.
 ///

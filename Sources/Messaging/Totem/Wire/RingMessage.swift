@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The header that precedes the payload of a multicast message.
 ///

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 
 /// The token of a ring. Only its holder may send. It carries the state for ordering, retransmission and flow control.
 ///

@@ -1,11 +1,9 @@
 internal import AISClient
-internal import AISTypes
-internal import ClusterSession
-internal import CommandLineSupport
-internal import EventLoop
+internal import AISServices
+internal import CommandSession
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 
 /// Runs a command through a ``LockGuardian``, and passes signals on to it.
 enum GuardedCommand {

@@ -1,11 +1,9 @@
 internal import AISClient
-internal import AISLocks
-internal import AISRequests
-internal import AISTypes
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
+internal import AISServices
+internal import Basics
 internal import Glibc
+internal import Linux
+internal import ToolSupport
 
 /// Waits for a lock. It keeps trying while the services are unavailable, unless the options limit the wait.
 struct LockAcquisition {

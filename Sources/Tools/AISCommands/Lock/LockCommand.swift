@@ -1,10 +1,9 @@
 internal import AISClient
-internal import AISTypes
-package import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
-internal import ToolReports
+internal import AISServices
+internal import Basics
+package import CommandSession
+internal import Linux
+internal import ToolSupport
 
 /// `lock NAME COMMAND`: flock(1) for the whole cluster.
 package let lockCommand = Command(

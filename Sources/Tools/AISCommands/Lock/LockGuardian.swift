@@ -1,12 +1,10 @@
 internal import AISClient
-internal import AISTypes
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
+internal import AISServices
+internal import Basics
+internal import CommandSession
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 
 /// The process between `lockstep lock` and its command. It stops the command when the lock is lost.
 ///

@@ -1,8 +1,6 @@
-internal import AISLocks
-internal import AISTypes
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ToolReports
+internal import AISServices
+internal import Basics
+internal import ToolSupport
 
 /// The command line of `lockstep lock` when it runs a command.
 struct LockOptions: Equatable {

@@ -1,9 +1,8 @@
+internal import Basics
 internal import CLinux
-internal import ClusterTypes
-internal import EventLoop
 internal import Glibc
+internal import Linux
 internal import ProcessSupervision
-internal import SystemAccess
 
 /// All descendants of this process. None can escape, because this process adopts those whose parent exits.
 struct ProcessTree {

@@ -1,4 +1,4 @@
-internal import AISTypes
+internal import AISServices
 
 /// The periods in which a command has been started under a lock with `--once-per`.
 ///

@@ -1,11 +1,9 @@
 internal import AISClient
-internal import AISLocks
-internal import AISRequests
-internal import AISTypes
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import AISServices
+internal import Basics
+internal import CommandSession
 internal import JSONText
+internal import ToolSupport
 
 /// `lock --show NAME`: prints the holders and waiters, and fails if there is no holder.
 func showHolders(of name: AISName, asJSON: Bool, _ session: Session) throws {

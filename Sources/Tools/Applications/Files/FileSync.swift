@@ -1,12 +1,11 @@
 internal import APIMessages
 internal import Agents
+internal import Basics
 internal import CIBReading
-package import ClusterSession
-internal import ClusterTypes
-package import CommandLineSupport
+package import CommandSession
 internal import JSONText
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+package import ToolSupport
 internal import XMLTree
 
 /// `resource sync RESOURCE`: shows how a resource's files differ between the nodes, and copies them on request.

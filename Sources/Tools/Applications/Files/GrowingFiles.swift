@@ -1,12 +1,12 @@
 internal import APIMessages
 internal import Agents
 internal import CIBReading
-internal import ClusterConfiguration
-internal import ClusterSession
-internal import ClusterStore
+internal import CommandSession
+internal import CorosyncConf
 internal import Glibc
+internal import Linux
 internal import PostgreSQLAgent
-internal import SystemAccess
+internal import StateStorage
 internal import XMLTree
 
 extension NodeFinding.Kind {

@@ -1,13 +1,11 @@
 internal import APIMessages
-internal import Accounts
 internal import Agents
-internal import ClusterConfiguration
-internal import ClusterSession
-internal import CommandLineSupport
+internal import CommandSession
+internal import CorosyncConf
 internal import Glibc
 internal import JSONText
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 internal import XMLTree
 
 /// A file, directory or symbolic link among a resource's `required-files`, described so that nodes can compare it.

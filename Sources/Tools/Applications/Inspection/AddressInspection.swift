@@ -1,10 +1,10 @@
 internal import APIMessages
-internal import AddressOwnership
 internal import CIBReading
-internal import ClusterConfiguration
-internal import ClusterSession
+internal import CommandSession
+internal import CorosyncConf
 internal import Glibc
-internal import NetworkAddresses
+internal import Linux
+internal import ResourceHost
 
 /// Finds out whether this node could take an address, and who has it now.
 struct AddressInspection {

@@ -1,6 +1,6 @@
 internal import CIBReading
 internal import JSONText
-internal import SystemAccess
+internal import Linux
 
 /// Returns what a podman command prints about a container, image or volume, or `nil` if that or podman does not exist.
 private func podman(_ kind: String, _ command: String..., of name: String) throws(InspectionFailure) -> [String]? {

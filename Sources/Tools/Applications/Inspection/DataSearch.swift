@@ -1,7 +1,7 @@
-internal import CommandLineSupport
 internal import Glibc
-internal import ResourceProcesses
-internal import SystemAccess
+internal import Linux
+internal import ResourceHost
+internal import ToolSupport
 
 /// Collects the places where an application keeps data. It looks only at names and metadata, and opens no file.
 ///

@@ -1,6 +1,6 @@
-internal import ClusterConfiguration
-internal import ClusterSession
-internal import SystemAccess
+internal import CommandSession
+internal import CorosyncConf
+internal import Linux
 
 /// The paths with undecided data that earlier checks have found on this node. An application shows what it writes only
 /// while it runs, and the warning must outlast a restart or a move.

@@ -1,11 +1,10 @@
 package import APIMessages
 internal import Agents
 internal import CIBReading
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ResourceProcesses
-internal import SystemAccess
-internal import SystemdUnits
+internal import CommandSession
+internal import Linux
+internal import ResourceHost
+internal import ToolSupport
 internal import XMLTree
 
 extension NodeFinding.Kind {

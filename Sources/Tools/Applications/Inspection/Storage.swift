@@ -1,7 +1,7 @@
 internal import APIMessages
 internal import Agents
 internal import CIBReading
-internal import SystemAccess
+internal import Linux
 internal import XMLTree
 
 /// Tells whether data would follow its application to another node.

@@ -1,5 +1,5 @@
-internal import CommandLineSupport
-internal import SystemAccess
+internal import Linux
+internal import ToolSupport
 
 /// What systemd and the package manager know about a unit.
 ///

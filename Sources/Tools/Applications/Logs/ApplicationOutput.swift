@@ -1,7 +1,6 @@
-internal import Accounts
-internal import ClusterSession
+internal import CommandSession
 internal import JSONText
-internal import SystemAccess
+internal import Linux
 
 /// Where an application's standard output and error end up.
 enum ApplicationOutput {

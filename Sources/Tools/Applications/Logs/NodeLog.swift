@@ -1,10 +1,9 @@
 internal import Agents
+internal import Basics
 internal import CIBReading
-internal import ClusterConfiguration
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ToolReports
+internal import CommandSession
+internal import CorosyncConf
+internal import ToolSupport
 internal import XMLTree
 
 /// Reads what resources and their agents have printed on this node.

@@ -1,10 +1,9 @@
 internal import APIMessages
-package import ClusterSession
-package import CommandLineSupport
-internal import ConfigurationLanguage
+internal import CRMSyntax
+package import CommandSession
 internal import Glibc
 internal import Scheduler
-internal import ToolReports
+package import ToolSupport
 internal import XMLTree
 
 /// `resource log RESOURCE [NODE]`: shows what a resource and its children have printed, on every member.

@@ -1,8 +1,8 @@
 internal import Agents
+internal import Basics
 package import CIBReading
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import CommandSession
+internal import ToolSupport
 package import XMLTree
 
 /// An application that `crm protect` has put under the cluster's control.

@@ -1,7 +1,7 @@
-internal import ClusterSession
-internal import CommandLineSupport
+internal import CommandSession
 internal import Glibc
-internal import SystemAccess
+internal import Linux
+internal import ToolSupport
 
 /// `__file ACTION PATH`: makes `PinnedPath` available to the agents that are shell scripts.
 ///

@@ -1,9 +1,8 @@
 internal import Agents
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import SystemAccess
-internal import ToolReports
+internal import Basics
+internal import CommandSession
+internal import Linux
+internal import ToolSupport
 internal import URLTransfers
 
 /// `__health MILLISECONDS [RISE]`: runs the health check command on standard input. The exit status is 0 if it passes, 1 if it

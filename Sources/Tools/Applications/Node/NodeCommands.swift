@@ -1,13 +1,12 @@
 internal import APIMessages
-internal import AddressOwnership
 internal import Agents
-package import ClusterSession
-internal import CommandLineSupport
+package import CommandSession
 internal import JSONText
-internal import Notifying
+internal import Linux
+internal import Notifications
 internal import PostgreSQLAgent
-internal import SystemAccess
-internal import ToolReports
+internal import ResourceHost
+internal import ToolSupport
 internal import XMLTree
 
 /// The hidden commands that the daemon and Lockstep's own agents run.

@@ -1,9 +1,9 @@
 internal import Agents
 internal import CIB
 internal import CIBReading
-internal import ClusterSession
-internal import CommandLineSupport
-internal import SystemAccess
+internal import CommandSession
+internal import Linux
+internal import ToolSupport
 internal import XMLTree
 
 /// The configuration and the running resources, as they apply to this node.

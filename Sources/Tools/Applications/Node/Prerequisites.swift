@@ -1,8 +1,8 @@
 internal import Agents
+internal import Basics
 internal import CIBReading
-internal import ClusterSession
-internal import ClusterTypes
-internal import ConfigurationLanguage
+internal import CRMSyntax
+internal import CommandSession
 internal import XMLTree
 
 /// Finds the resources that would start on this node before another, and are not running here now. What they provide

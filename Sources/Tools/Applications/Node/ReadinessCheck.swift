@@ -1,15 +1,12 @@
 internal import APIMessages
-internal import Accounts
-internal import AddressOwnership
 internal import Agents
+internal import Basics
 internal import CIBReading
 internal import CLinux
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import ResourceProcesses
-internal import SystemAccess
-internal import SystemdUnits
+internal import CommandSession
+internal import Linux
+internal import ResourceHost
+internal import ToolSupport
 internal import XMLTree
 
 /// Finds out whether this node could start its resources, without starting or changing anything.

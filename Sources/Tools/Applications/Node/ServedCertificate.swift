@@ -1,12 +1,12 @@
 package import APIMessages
 internal import Agents
-internal import ClusterConfiguration
-package import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import Basics
+package import CommandSession
+internal import CorosyncConf
 internal import Glibc
 package import JSONText
-internal import SystemAccess
+internal import Linux
+internal import ToolSupport
 
 /// The record of the certificate that this node's web server presents. Every user may read it.
 package struct ServedCertificate: Sendable, Equatable {

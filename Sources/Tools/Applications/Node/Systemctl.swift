@@ -1,7 +1,6 @@
-package import CommandLineSupport
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+package import ToolSupport
 
 func systemctl(_ words: [String]) throws(CommandFailure) {
     let result = systemCommand("systemctl", ["--quiet"] + words, limit: .seconds(45))

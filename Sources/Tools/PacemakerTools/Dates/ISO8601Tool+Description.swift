@@ -1,4 +1,4 @@
-internal import ToolReports
+internal import ToolSupport
 
 extension ISO8601Tool {
     static let description = ToolDescription(

@@ -1,5 +1,5 @@
-internal import ClusterTypes
-internal import ToolReports
+internal import Basics
+internal import ToolSupport
 internal import XMLTree
 
 /// Runs `iso8601`, which parses and prints dates, durations and periods.

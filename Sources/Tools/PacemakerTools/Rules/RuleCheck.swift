@@ -1,7 +1,7 @@
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// Determines whether a date-based rule in the CIB is in effect.

@@ -1,5 +1,5 @@
-internal import ClusterTypes
-internal import ToolReports
+internal import Basics
+internal import ToolSupport
 internal import XMLTree
 
 /// Runs `crm_rule`, which reports whether rules in the CIB are in effect.

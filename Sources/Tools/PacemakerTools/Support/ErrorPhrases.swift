@@ -1,5 +1,5 @@
-internal import ClusterTypes
-internal import ToolReports
+internal import Basics
+internal import ToolSupport
 
 extension CompatibleTool {
     /// Returns the words with which Pacemaker's tool reports this kind of failure, or `nil` if it has no fixed ones.

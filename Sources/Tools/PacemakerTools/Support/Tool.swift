@@ -1,4 +1,4 @@
-internal import ToolReports
+internal import ToolSupport
 
 /// The result of a tool's common startup, which handles help, version and invalid arguments.
 package enum ToolStart {

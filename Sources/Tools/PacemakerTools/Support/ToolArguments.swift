@@ -1,4 +1,4 @@
-internal import ToolReports
+internal import ToolSupport
 
 /// A tool's parsed arguments.
 package struct ToolArguments: Equatable {

@@ -1,6 +1,6 @@
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 
 extension ToolConsole {
     /// Returns a console that uses this host's terminal, files and clock.

@@ -1,4 +1,4 @@
-internal import ToolReports
+internal import ToolSupport
 
 /// All of a tool's I/O: its output streams, files, the CIB and the clock.
 package struct ToolConsole: Sendable {

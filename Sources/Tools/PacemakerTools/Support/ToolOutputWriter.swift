@@ -1,4 +1,4 @@
-internal import ToolReports
+internal import ToolSupport
 
 /// A tool's output, with the format and destination chosen by `--output-as` and `--output-to`.
 struct ToolOutputWriter {

@@ -1,6 +1,5 @@
-internal import ClusterSession
-internal import CommandLineSupport
-internal import ToolReports
+internal import CommandSession
+internal import ToolSupport
 internal import XMLTree
 
 /// Applies `--output-as` and `--output-to` to a tool whose XML output only wraps its text output.

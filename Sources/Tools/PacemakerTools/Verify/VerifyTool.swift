@@ -1,8 +1,8 @@
 internal import BZip2
+internal import Basics
 internal import CIB
-internal import ClusterTypes
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 /// Runs `crm_verify`, which checks a configuration for problems that would keep the cluster from working.

@@ -1,5 +1,5 @@
-internal import ClusterTypes
-internal import EventLoop
+internal import Basics
+internal import Linux
 internal import PostgreSQLRules
 
 /// What the keeper does about the archive on any node: it archives what is left from the node's time as the primary,

@@ -1,7 +1,6 @@
-internal import ClusterTypes
-internal import EventLoop
+internal import Basics
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// Asks the archive which timelines are taken. The server must not, because it would follow them, and exits if its
 /// `restore_command` fails in some ways.

@@ -1,7 +1,7 @@
-internal import CommandLineSupport
 internal import Glibc
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
+internal import ToolSupport
 
 /// A directory of WAL files, with the markers in `archive_status` that say which are waiting for the archive.
 struct WALQueue {

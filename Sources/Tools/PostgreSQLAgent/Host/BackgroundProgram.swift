@@ -1,5 +1,5 @@
 internal import Glibc
-internal import SystemAccess
+internal import Linux
 
 /// A program that runs while the keeper keeps looking at the cluster.
 final class BackgroundProgram {

@@ -1,5 +1,5 @@
-internal import CommandLineSupport
 internal import PostgreSQLRules
+internal import ToolSupport
 
 /// What `pg_controldata` prints.
 struct ControlData {

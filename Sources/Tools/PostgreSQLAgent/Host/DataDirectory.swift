@@ -1,7 +1,7 @@
-internal import CommandLineSupport
 internal import Glibc
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
+internal import ToolSupport
 
 /// The files of a database on this node. Every access has the rights of the database's user.
 struct DataDirectory {

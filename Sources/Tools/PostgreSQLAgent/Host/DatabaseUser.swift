@@ -1,9 +1,7 @@
-internal import Accounts
 internal import Agents
-internal import CommandLineSupport
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 
 /// The system user that owns a database.
 ///

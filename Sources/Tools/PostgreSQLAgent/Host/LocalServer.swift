@@ -1,11 +1,9 @@
+internal import Basics
 internal import CLibPQ
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
 internal import Glibc
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
-internal import ToolReports
+internal import ToolSupport
 
 /// The PostgreSQL server of a data directory on this node, even if it was started by hand.
 struct LocalServer {

@@ -1,6 +1,6 @@
-internal import CommandLineSupport
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
+internal import ToolSupport
 
 /// Keeps a node's TLS key and certificate if they are in the data directory, where a rewind or a copy puts the primary's.
 struct OwnKey {

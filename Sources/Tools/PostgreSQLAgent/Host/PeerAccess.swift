@@ -1,8 +1,7 @@
-internal import ClusterConfiguration
-internal import ClusterSession
-internal import CommandLineSupport
-internal import NetworkAddresses
-internal import SystemAccess
+internal import CommandSession
+internal import CorosyncConf
+internal import Linux
+internal import ToolSupport
 
 /// How the nodes reach each other's servers: on the addresses of the cluster's links, as the replication role.
 struct PeerAccess {

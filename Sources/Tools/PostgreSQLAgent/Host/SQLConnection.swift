@@ -1,9 +1,8 @@
+internal import Basics
 internal import CLibPQ
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
 internal import Glibc
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 
 /// A libpq connection string.
 ///

@@ -1,6 +1,6 @@
-internal import CommandLineSupport
-internal import ConfigurationLanguage
-internal import SystemAccess
+internal import CRMSyntax
+internal import Linux
+internal import ToolSupport
 
 /// The variables that the administrator has given a server, and so its archive commands and extensions.
 ///

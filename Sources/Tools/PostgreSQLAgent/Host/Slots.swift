@@ -1,5 +1,5 @@
-internal import CommandLineSupport
 internal import PostgreSQLRules
+internal import ToolSupport
 
 extension SQLConnection {
     /// Returns the slots that are neither temporary nor invalidated copies.

@@ -1,6 +1,6 @@
 internal import Glibc
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
 
 /// The timeline history files in `pg_wal`.
 ///

@@ -1,10 +1,8 @@
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
+internal import Basics
 internal import Glibc
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
-internal import ToolReports
+internal import ToolSupport
 
 /// The directories of a new copy. It is made next to the old data, which is moved aside only once the copy is complete.
 struct DataCopy {

@@ -1,10 +1,10 @@
+internal import APIClient
+internal import Basics
 internal import CLibPQ
-internal import ClusterClient
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
 internal import Glibc
+internal import Linux
 internal import PostgreSQLRules
+internal import ToolSupport
 
 /// The agent's background process on one node. It starts the server as a standby, repairs its data, and on the primary
 /// keeps the record in step with the standbys. It never promotes, and never restarts a server that has failed.

@@ -1,8 +1,8 @@
-internal import ClusterSession
-internal import ClusterTypes
-internal import CommandLineSupport
+internal import Basics
+internal import CommandSession
 internal import Glibc
-internal import SystemAccess
+internal import Linux
+internal import ToolSupport
 internal import XMLTree
 
 /// The keeper's process, and the files through which the agent's actions share its state. A reboot removes them.

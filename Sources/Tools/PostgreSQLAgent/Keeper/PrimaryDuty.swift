@@ -1,9 +1,9 @@
+internal import Basics
 internal import CIBReading
 internal import CLibPQ
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
+internal import Linux
 internal import PostgreSQLRules
+internal import ToolSupport
 
 /// What the keeper does on a primary: it carries out the steps of `SynchronousStandbys`, and looks after the replication
 /// role and slots. It lasts as long as one connection, so nothing is carried over a restart of the server.

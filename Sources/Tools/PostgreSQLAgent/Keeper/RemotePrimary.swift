@@ -1,6 +1,6 @@
 internal import CIBReading
-internal import CommandLineSupport
 internal import PostgreSQLRules
+internal import ToolSupport
 
 /// A connection from a standby's keeper to the primary.
 struct RemotePrimary {

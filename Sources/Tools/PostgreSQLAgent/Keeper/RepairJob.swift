@@ -1,8 +1,7 @@
 internal import CIBReading
-internal import CommandLineSupport
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
-internal import ToolReports
+internal import ToolSupport
 
 /// A rewind or a new copy of the data, which takes as long as it takes. The server is stopped, and the node is not in the
 /// record. Dropping the job, or killing the keeper, leaves either the old data with its label, or no label.

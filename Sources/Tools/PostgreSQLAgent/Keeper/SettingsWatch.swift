@@ -1,7 +1,7 @@
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
+internal import Basics
+internal import Linux
 internal import PostgreSQLRules
+internal import ToolSupport
 internal import XMLTree
 
 /// How a server's files compare with its running settings, and with the files of other nodes.

@@ -1,10 +1,8 @@
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
-internal import CommandLineSupport
-internal import EventLoop
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
-internal import ToolReports
+internal import ToolSupport
 
 /// What the keeper does on a node that is not the primary: it carries out the actions of `StandbyView`.
 final class StandbyDuty {

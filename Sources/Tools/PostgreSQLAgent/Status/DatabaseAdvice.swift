@@ -1,5 +1,5 @@
-internal import CommandLineSupport
 internal import PostgreSQLRules
+internal import ToolSupport
 
 /// What administrators should know about a database's archive, slots and settings.
 package struct DatabaseAdvice {

@@ -1,10 +1,10 @@
 internal import APIMessages
 internal import Agents
 internal import CIBReading
-package import ClusterSession
-package import CommandLineSupport
+package import CommandSession
 package import JSONText
 package import PostgreSQLRules
+package import ToolSupport
 package import XMLTree
 
 /// The state of a PostgreSQL resource on all nodes, as administrators see it.

@@ -1,8 +1,8 @@
-package import ClusterSession
-package import CommandLineSupport
+package import CommandSession
 internal import Glibc
 internal import JSONText
-internal import SystemAccess
+internal import Linux
+package import ToolSupport
 
 /// What a database needs on a node outside its data directory.
 package struct DatabaseNeeds: Equatable {

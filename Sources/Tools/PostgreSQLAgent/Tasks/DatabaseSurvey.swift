@@ -1,10 +1,10 @@
 package import CIBReading
-internal import CommandLineSupport
-internal import ConfigurationLanguage
+internal import CRMSyntax
 internal import Glibc
 package import JSONText
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
+internal import ToolSupport
 
 /// What a node has where a database is to run.
 package struct DatabaseSurvey {

@@ -1,12 +1,12 @@
 internal import APIMessages
 internal import Agents
 internal import CIBReading
-package import ClusterSession
-package import CommandLineSupport
+package import CommandSession
 internal import Glibc
 package import JSONText
+internal import Linux
 internal import PostgreSQLRules
-internal import SystemAccess
+package import ToolSupport
 
 /// What the commands ask of a node about a database. Each is a `NodeTask`, which runs there as root.
 package enum DatabaseTask: String {

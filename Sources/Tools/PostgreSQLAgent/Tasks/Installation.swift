@@ -1,7 +1,6 @@
-internal import CommandLineSupport
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 
 /// Finds the parameters of this node's database that an administrator has not given, or chooses those of a new one.
 struct Installation {

@@ -1,4 +1,4 @@
-internal import ToolReports
+internal import ToolSupport
 
 extension SimulateOption {
     /// The help text of `crm_simulate`.

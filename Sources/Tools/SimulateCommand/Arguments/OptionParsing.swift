@@ -1,4 +1,4 @@
-package import ToolReports
+package import ToolSupport
 
 extension SimulateOptions {
     /// Parses the arguments of `crm_simulate`.

@@ -1,4 +1,4 @@
-internal import ToolReports
+internal import ToolSupport
 
 /// One `crm_simulate` option: its names, help text and effect.
 struct SimulateOption: ToolOption, Sendable {

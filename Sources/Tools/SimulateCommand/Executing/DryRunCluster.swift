@@ -1,6 +1,6 @@
-internal import ClusterTypes
+internal import Basics
 package import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import TransitionGraph
 
 /// A dry run of a cluster: repeatedly runs the scheduler and simulates the transition until there is nothing left to

@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 /// A CIB that is edited as the cluster would edit it, so that every change increments its version.

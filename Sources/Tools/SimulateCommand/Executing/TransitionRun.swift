@@ -1,5 +1,5 @@
-internal import ClusterTypes
-internal import ToolReports
+internal import Basics
+internal import ToolSupport
 internal import TransitionGraph
 internal import XMLTree
 

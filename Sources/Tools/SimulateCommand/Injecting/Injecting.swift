@@ -1,5 +1,5 @@
 internal import Scheduler
-internal import ToolReports
+internal import ToolSupport
 internal import XMLTree
 
 extension SimulatedCIB {

@@ -1,10 +1,10 @@
+internal import APIClient
 internal import BZip2
 internal import CIB
-internal import ClusterClient
-internal import ClusterConfiguration
+internal import CorosyncConf
 internal import Glibc
-internal import SystemAccess
-internal import ToolReports
+internal import Linux
+internal import ToolSupport
 internal import XMLTree
 
 /// The reason why the input CIB could not be read.

@@ -1,6 +1,6 @@
 import AISNode
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 import Replication
 import Testing
 

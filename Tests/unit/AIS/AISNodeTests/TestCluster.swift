@@ -1,7 +1,6 @@
-import AISLocks
 import AISNode
-import AISTypes
-import ClusterTypes
+import AISServices
+import Basics
 
 /// AIS nodes with the lock service, connected by an ideal messaging layer. The simulator covers random faults.
 struct TestCluster {

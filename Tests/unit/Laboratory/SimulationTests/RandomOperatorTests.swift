@@ -1,7 +1,7 @@
-import ClusterSession
-import ClusterShell
+import CRMShell
+import CommandSession
+import Linux
 import Simulation
-import SystemAccess
 import Testing
 
 @Suite struct RandomOperatorTests {

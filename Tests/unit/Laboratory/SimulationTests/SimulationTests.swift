@@ -1,5 +1,5 @@
 import ArgumentParser
-import ClusterTypes
+import Basics
 import Testing
 
 @testable import Simulation

@@ -1,5 +1,5 @@
 import Agents
-import ClusterTypes
+import Basics
 import Testing
 import XMLTree
 

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Incidents
 import JSONText
 import Testing

@@ -1,5 +1,5 @@
 import APIMessages
-import ClusterTypes
+import Basics
 import ResourceManager
 import Testing
 

@@ -1,7 +1,7 @@
 import APIMessages
+import Basics
 import CIB
 import CIBReading
-import ClusterTypes
 import Fencing
 import ResourceManager
 import Testing

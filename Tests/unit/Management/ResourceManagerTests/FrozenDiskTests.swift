@@ -1,6 +1,6 @@
 import APIMessages
+import Basics
 import CIB
-import ClusterTypes
 import ResourceManager
 import Testing
 import XMLTree

@@ -1,6 +1,6 @@
 import APIMessages
 import Agents
-import ClusterTypes
+import Basics
 import Executor
 import Fencing
 import Incidents

@@ -1,5 +1,5 @@
+import Basics
 import CIB
-import ClusterTypes
 import Foundation
 import Replication
 import Testing

@@ -1,6 +1,6 @@
 import APIMessages
+import Basics
 import CIB
-import ClusterTypes
 import Replication
 import ResourceManager
 import Testing

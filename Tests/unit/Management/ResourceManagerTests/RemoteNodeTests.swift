@@ -1,7 +1,7 @@
 import APIMessages
+import Basics
 import CIB
-import ClusterTypes
-import RemoteExecution
+import Executor
 import ResourceManager
 import Testing
 import XMLTree

@@ -1,11 +1,10 @@
 import APIMessages
+import Basics
 import CIB
-import ClusterTypes
 import Executor
 import Fencing
 import Foundation
 import PacemakerServices
-import RemoteExecution
 import ResourceManager
 import Testing
 import XMLTree

@@ -1,7 +1,7 @@
 import APIMessages
 import Agents
+import Basics
 import CIB
-import ClusterTypes
 import ResourceManager
 import Testing
 

@@ -1,5 +1,5 @@
-import ClusterConfiguration
-import ClusterTypes
+import Basics
+import CorosyncConf
 import Testing
 
 @testable import Kronosnet

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Kronosnet
 
 /// Nodes on a simulated network. Packets arrive immediately unless the network is cut, has a small MTU or drops them.

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import ClusterConfiguration
+@testable import CorosyncConf
 @testable import PacketCryptography
 
 @Suite struct PacketCipherTests {

@@ -1,10 +1,8 @@
-import ClusterConfiguration
-import ClusterTypes
-import EventLoop
+import Basics
+import CorosyncConf
 import Glibc
-import NetworkAddresses
+import Linux
 import Synchronization
-import SystemAccess
 import Testing
 import WitnessProtocol
 

@@ -1,8 +1,7 @@
-import ClusterConfiguration
-import ClusterTypes
-import EventLoop
+import Basics
+import CorosyncConf
+import Linux
 import Synchronization
-import SystemAccess
 import Testing
 import WitnessProtocol
 

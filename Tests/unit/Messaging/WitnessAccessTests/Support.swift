@@ -1,7 +1,7 @@
-import ClusterConfiguration
-import ClusterTypes
+import Basics
+import CorosyncConf
 import Glibc
-import SystemAccess
+import Linux
 import Testing
 import WitnessAccess
 import WitnessProtocol

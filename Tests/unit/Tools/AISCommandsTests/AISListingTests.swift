@@ -1,4 +1,4 @@
-import AISRequests
+import AISClient
 import JSONText
 import Testing
 

@@ -1,7 +1,7 @@
-import AISLocks
-import ClusterSession
-import CommandLineSupport
+import AISServices
+import CommandSession
 import Testing
+import ToolSupport
 
 @testable import AISCommands
 

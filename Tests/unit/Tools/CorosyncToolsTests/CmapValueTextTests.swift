@@ -1,4 +1,4 @@
-import ClusterConfiguration
+import CorosyncConf
 import Testing
 
 @testable import CorosyncTools

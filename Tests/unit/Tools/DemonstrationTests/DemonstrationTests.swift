@@ -1,4 +1,4 @@
-import ClusterClient
+import APIClient
 import Demonstration
 import JSONText
 import Testing

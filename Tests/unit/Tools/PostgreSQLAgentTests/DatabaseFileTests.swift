@@ -1,6 +1,6 @@
 import Glibc
+import Linux
 import PostgreSQLRules
-import SystemAccess
 import Testing
 
 @testable import PostgreSQLAgent

@@ -1,7 +1,7 @@
 import Foundation
 import SimulateCommand
 import Testing
-import ToolReports
+import ToolSupport
 import XMLTree
 
 /// A directory in `Scenarios`, with arguments for `crm_simulate` and the expected output. Scenarios use a shared CIB

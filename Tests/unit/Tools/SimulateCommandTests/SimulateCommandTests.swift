@@ -1,6 +1,6 @@
 import SimulateCommand
 import Testing
-import ToolReports
+import ToolSupport
 
 @Suite struct SimulateCommandTests {
     @Test(

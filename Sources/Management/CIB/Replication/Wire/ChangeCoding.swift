@@ -1,4 +1,4 @@
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 // The wire format of a change. The case numbers are part of the format and must never be reused.

@@ -1,4 +1,4 @@
-package import ClusterTypes
+package import Basics
 package import XMLTree
 
 /// A flag in the encoded line number that marks an element with comments. Real line numbers never reach this bit.

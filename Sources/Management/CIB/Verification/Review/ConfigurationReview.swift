@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 package import XMLTree
 
 /// Finds the problems that Pacemaker's scheduler reports for a schema-valid configuration, with the same wording and

@@ -1,5 +1,5 @@
+internal import Basics
 internal import CIBReading
-internal import ClusterTypes
 internal import XMLTree
 
 extension ConfigurationReview {

@@ -1,5 +1,5 @@
 internal import Agents
-internal import ClusterTypes
+internal import Basics
 internal import XMLTree
 
 extension ConfigurationReview {

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Replication
 import Testing
 import XMLTree

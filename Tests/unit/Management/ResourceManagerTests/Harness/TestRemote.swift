@@ -1,9 +1,8 @@
+import Basics
 import CIB
-import ClusterTypes
 import Executor
 import Fencing
 import PacemakerServices
-import RemoteExecution
 import ResourceManager
 import XMLTree
 

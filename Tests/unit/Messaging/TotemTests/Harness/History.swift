@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Totem
 
 /// A test message: a magic number, the sender, its incarnation and a sequence number, padded with a pattern.

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Totem
 
 /// Checks the nodes' histories against the guarantees of extended virtual synchrony, without using protocol internals.

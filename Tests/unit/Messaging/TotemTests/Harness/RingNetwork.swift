@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import HeapModule
 import Testing
 import Totem

@@ -1,4 +1,4 @@
-import ClusterTypes
+import Basics
 import Totem
 
 /// A transcript test for the ring protocol. Each line is a step, followed by the log messages that it causes.

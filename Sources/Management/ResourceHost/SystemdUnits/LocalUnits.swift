@@ -1,0 +1,47 @@
+package import Agents
+internal import Basics
+internal import Linux
+
+/// The systemd units of this host, for commands. Every function blocks.
+package enum LocalUnits {
+    /// - Source: systemd.unit(5), "Unit File Load Path".
+    private static let directories =
+        ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map { $0 + "/systemd/system" }
+        + ["transient", "generator.early", "generator", "generator.late"].map { "/run/systemd/" + $0 }
+
+    /// The names of the unit files that make sense as resources, including templates and generated units. This works
+    /// without a running systemd.
+    package static var files: [String] {
+        let types = [".service", ".socket", ".timer", ".path", ".mount", ".automount", ".swap", ".target"]
+        return directories.flatMap { Directory.names(in: $0) }.filter { types.contains(where: $0.hasSuffix) }
+    }
+
+    /// Whether there is a file for a unit, or for the template of an instance.
+    package static func hasFile(for unit: String) -> Bool {
+        var names = [unit]
+        if let at = unit.firstIndex(of: "@"), let dot = unit.lastIndex(of: "."), at < dot {
+            names.append(String(unit[...at] + unit[dot...]))
+        }
+        return directories.contains { directory in names.contains { File.isRegular(directory + "/" + $0) } }
+    }
+
+    /// Returns a unit's state, or `nil` if systemd is not running or does not answer within 5 s.
+    package static func state(of unit: String) -> UnitState? {
+        guard SystemdBus.isBooted, let loop = try? EventLoop() else { return nil }
+        let observer = UnitObserver(bus: SystemdBus(loop: loop)) { _ in }
+        var answer: Result<UnitHistory, BusFailure>?
+        observer.read(unit, until: .now() + .seconds(5)) { answer = $0 }
+        withExtendedLifetime(observer) { while answer == nil { loop.runOnce(waitingAtMost: nil) } }
+        return try? answer?.get().state
+    }
+
+    /// Carries out an operation without the cluster's drop-in. Returns `nil` if the process is out of file descriptors.
+    package static func run(_ operation: UnitOperation, timeout: Duration) -> AgentOutcome? {
+        guard let loop = try? EventLoop() else { return nil }
+        let runner = UnitRunner<Int>(loop: loop, usesDropIns: false)
+        var outcome: AgentOutcome?
+        runner.run(0, operation, timeout: timeout) { outcome = $0 }
+        withExtendedLifetime(runner) { while outcome == nil { loop.runOnce(waitingAtMost: nil) } }
+        return outcome
+    }
+}

@@ -1,0 +1,168 @@
+package import Agents
+internal import Basics
+package import Linux
+
+/// Carries out operations of the `systemd` class on an event loop, without blocking. `UnitProcedure` decides the steps.
+///
+/// The completion handler is called exactly once for each run, and never before `run` has returned.
+package final class UnitRunner<Key: Hashable> {
+    private struct Run {
+        let operation: UnitOperation
+        let began = Instant.now()
+        var procedure: UnitProcedure
+        let completion: (AgentOutcome) -> Void
+        /// The call in progress.
+        var call: SystemdBus.Ticket?
+        var timer: TimerID?
+        var isWaiting = false
+    }
+
+    private let loop: EventLoop
+    private let bus: SystemdBus
+    private let usesDropIns: Bool
+    private var runs: [Key: Run] = [:]
+    private lazy var units = UnitObserver(bus: bus) { [weak self] event in
+        guard let self, case .changed(let unit) = event else { return }
+        for (key, run) in runs where run.isWaiting && run.operation.unit == unit { advance(key) }
+    }
+
+    /// Creates a runner.
+    ///
+    /// - Parameter usesDropIns: Whether a start installs the `DropIn` and a stop removes it.
+    package init(loop: EventLoop, usesDropIns: Bool = true) {
+        self.loop = loop
+        self.usesDropIns = usesDropIns
+        bus = SystemdBus(loop: loop)
+    }
+
+    /// The number of runs that have not completed yet.
+    package var runningCount: Int { runs.count }
+
+    /// Starts a run. `key` must not belong to a run that is still in progress.
+    package func run(
+        _ key: Key, _ operation: UnitOperation, timeout: Duration, completion: @escaping (AgentOutcome) -> Void
+    ) {
+        let procedure = UnitProcedure(operation, timeout: timeout, usesDropIn: usesDropIns, at: .now())
+        runs[key] = Run(operation: operation, procedure: procedure, completion: completion)
+        if let reason = SystemdBus.isBooted ? Self.flaw(in: operation.unit) : SystemdBus.obstacle {
+            return finishLater(key, UnitProcedure.outcome(of: operation.kind, withoutUnit: reason))
+        }
+        if operation.kind == .start, usesDropIns { DropIn(of: operation.unit).set(.managed) }
+        if let request = procedure.firstRequest { return call(request, for: key) }
+        if operation.kind == .monitor {
+            runs[key]?.call = units.confirmActive(operation.unit, until: .now() + min(timeout / 2, .seconds(2))) {
+                [unowned self] in
+                if let unit = $0, unit.state.isUp { takeStep(key, unit) } else { advance(key) }
+            }
+        }
+        if runs[key]?.call == nil { advance(key) }
+    }
+
+    /// Stops waiting for a run, if there is one with this key. A job that systemd has accepted continues.
+    package func terminate(_ key: Key) { finishLater(key, AgentOutcome(.terminated)) }
+
+    /// Forgets all runs, without delivering outcomes.
+    package func abandonAll() {
+        for key in runs.keys { interrupt(key) }
+        runs = [:]
+    }
+
+    /// Returns why no unit can have this name, or `nil` if one can.
+    private static func flaw(in unit: String) -> String? {
+        let name = unit[..<(unit.lastIndex(of: ".") ?? unit.endIndex)]
+        if name.last == "@", name.count(where: { $0 == "@" }) == 1, name.count > 1 {
+            return "\(unit) is a template; add an instance name after the @"
+        }
+        let isValid =
+            !name.isEmpty && name.first != "@" && unit.utf8.count <= 255
+            && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ":-_.\\@".contains($0)) }
+        return isValid ? nil : "\(unit) is not a valid unit name"
+    }
+
+    // MARK: - Steps
+
+    /// Reads the unit's state, and takes the next step. Signals only prompt this; no result rests on one alone.
+    private func advance(_ key: Key) {
+        interrupt(key)
+        guard let run = runs[key] else { return }
+        runs[key]?.call = units.read(run.operation.unit, until: deadline(of: run)) { [unowned self] in
+            switch $0 {
+            case .failure(let failure): finish(key, failure)
+            case .success(let unit): takeStep(key, unit)
+            }
+        }
+    }
+
+    private func takeStep(_ key: Key, _ unit: UnitHistory) {
+        guard let run = runs[key] else { return }
+        switch runs[key]?.procedure.next(unit, at: .now()) {
+        case nil: break
+        case .finish(let outcome): finish(key, outcome)
+        case .call(let request): call(request, for: key)
+        case .wait:
+            let pause = Duration.milliseconds(Instant.now() - run.began < .seconds(10) ? 250 : 1000)
+            runs[key]?.isWaiting = true
+            runs[key]?.timer = loop.schedule(after: pause) { [weak self] in self?.advance(key) }
+        }
+    }
+
+    private func call(_ request: UnitProcedure.Request, for key: Key) {
+        guard let run = runs[key] else { return }
+        let unit = run.operation.unit
+        if [.stop, .stoppingProbe].contains(run.operation.kind), usesDropIns { DropIn(of: unit).set(.released) }
+        let method: BusMethod =
+            switch request {
+            case .resetFailed: .manager("ResetFailedUnit", .string(unit))
+            case .reload: .manager("Reload")
+            case .start: .manager("StartUnit", .string(unit), .string("replace"))
+            case .stop: .manager("StopUnit", .string(unit), .string("replace"))
+            case .reloadUnit: .manager("ReloadUnit", .string(unit), .string("fail"))
+            }
+        runs[key]?.call = bus.call(method, until: deadline(of: run)) { [unowned self] reply in
+            switch reply {
+            case .success: break
+            case .failure(.refused(let name, let text)):
+                runs[key]?.procedure.refused(request, name: name, message: text)
+            case .failure(let failure): return finish(key, failure)
+            }
+            advance(key)
+        }
+    }
+
+    /// The last look at the unit comes after the procedure's deadline, and needs time too.
+    private func deadline(of run: Run) -> Instant { max(run.procedure.deadline, .now() + .seconds(2)) }
+
+    private func interrupt(_ key: Key) {
+        guard let run = runs[key] else { return }
+        if let call = run.call { bus.cancel(call) }
+        if let timer = run.timer { loop.cancel(timer) }
+        runs[key]?.isWaiting = false
+    }
+
+    // MARK: - Outcomes
+
+    private func finish(_ key: Key, _ failure: BusFailure) {
+        guard let run = runs[key] else { return }
+        var outcome = run.procedure.unanswered
+        if failure != .timedOut { (outcome.ending, outcome.errorOutput) = (.exited(1), failure.description) }
+        finish(key, outcome)
+    }
+
+    private func finishLater(_ key: Key, _ outcome: AgentOutcome) {
+        guard runs[key] != nil else { return }
+        interrupt(key)
+        runs[key]?.timer = loop.schedule(after: .zero) { [weak self] in self?.finish(key, outcome) }
+    }
+
+    private func finish(_ key: Key, _ outcome: AgentOutcome) {
+        interrupt(key)
+        guard let run = runs.removeValue(forKey: key) else { return }
+        let unit = run.operation.unit
+        if run.operation.kind != .monitor, let history = units[unit], history.state.isAtRest, history.shortLife == nil,
+            !runs.values.contains(where: { $0.operation.unit == unit })
+        {
+            units.forget(unit)
+        }
+        run.completion(outcome)
+    }
+}

@@ -1,0 +1,62 @@
+internal import APIMessages
+internal import CommandSession
+internal import CorosyncConf
+internal import Scheduler
+internal import ToolSupport
+
+extension Session {
+    /// Simulates node and link failures, and returns warnings for `crm status` about resources that would stop or run
+    /// twice.
+    ///
+    /// Unlike `check survive`, it does not warn that a cluster of three or more nodes would stop if its only link
+    /// failed, because that is obvious.
+    ///
+    /// Clusters that are too large to simulate quickly get no warnings. The limit is eight nodes, and the number of
+    /// resources allowed shrinks with the node count: 250 on two nodes, 40 on five.
+    func survivalWarnings(_ present: ClusterSnapshot, _ activity: NodeStatus) -> [String] {
+        let count = present.status.nodes.count { $0.kind == .member && $0.isOnline }
+        guard (2...8).contains(count), count * count * present.status.instances.count <= 1000,
+            !present.status.summary.options.isInMaintenance
+        else { return [] }
+        let file = try? LocalCorosyncConfiguration(self)
+        let inputs = [programName, file?.text ?? ""] + FailureSimulation.inputs(present, activity)
+        return SimulationCache(self).lines(for: inputs) { simulatedWarnings(present, file?.settings, activity) }
+    }
+
+    private func simulatedWarnings(_ present: ClusterSnapshot, _ settings: ClusterSettings?, _ activity: NodeStatus)
+        -> [String]
+    {
+        let trial = FailureSimulation(present, settings, activity)
+        let groups = ResourceGroups(in: present.input.cib)
+        let losses = trial.members.flatMap { node in
+            trial.predictions(of: .node(node)).compactMap { prediction in
+                let lost = prediction.ends.flatMap(\.lost).map(\.title).uniqued
+                let effect = "\(prediction.lostDevices?.event ?? "fails"), \(groups.sentence(lost))"
+                return lost.isEmpty ? nil : (node: node, effect: effect)
+            }
+        }
+        var warnings = losses.map(\.effect).uniqued.map { effect in
+            let nodes = losses.filter { $0.effect == effect }.map(\.node)
+            return
+                "If \(list(nodes, last: "or")) \(effect) cannot run anywhere. For details, run: \(programName) check survive"
+        }
+        guard !present.status.summary.options.isFencingEnabled else { return warnings }
+        let duplicated = lostLinks(among: trial.members, settings, activity.network).flatMap {
+            trial.survival(of: $0).ends
+        }
+        .flatMap(
+            \.duplicated)
+        if !duplicated.isEmpty {
+            warnings.append(
+                "Fencing is disabled, so if the network fails, \(groups.sentence(duplicated.map(\.title).uniqued)) will "
+                    + "run twice (split brain). To set up fencing, run: \(programName) fencing setup")
+        }
+        return warnings
+    }
+}
+
+extension FailoverPrediction.Service {
+    /// The resource's name in a warning: `the promoted instance of NAME` if it is promoted, because other instances may
+    /// survive.
+    fileprivate var title: String { isPromoted ? "the promoted instance of \(name)" : name }
+}

@@ -1,0 +1,68 @@
+internal import APIClient
+package import Agents
+internal import Applications
+internal import CRMSyntax
+internal import CommandSession
+internal import ToolSupport
+internal import XMLTree
+
+// A service that the cluster manages must not also be started by systemd, or it would run on the wrong nodes.
+
+extension AgentReference {
+    /// The systemd units that start the same service as this agent, under the names that distributions use.
+    package var competingUnits: [String] {
+        switch standard {
+        case .systemd, .service, .lsb: [type]
+        case .ocf: Self.units[type] ?? []
+        default: []
+        }
+    }
+
+    private static let units = [
+        "apache": ["apache2", "httpd"], "nginx": ["nginx"], "mysql": ["mariadb", "mysql", "mysqld"],
+        "mariadb": ["mariadb"], "galera": ["mariadb", "mysql", "mysqld"], "pgsql": ["postgresql"],
+        "pgsqlms": ["postgresql"], "redis": ["redis-server", "redis"], "named": ["named", "bind9"],
+        "dhcpd": ["isc-dhcp-server", "dhcpd"], "nfsserver": ["nfs-server"], "postfix": ["postfix"],
+        "rabbitmq-cluster": ["rabbitmq-server"], "rabbitmq-server-ha": ["rabbitmq-server"], "vsftpd": ["vsftpd"],
+    ]
+}
+
+extension ConfigurationDraft {
+    /// The systemd units that start the same services as the configured resources.
+    package var competingUnits: [String] {
+        resourceIDs.compactMap(resource).filter { $0.name == "primitive" }.compactMap(agent).flatMap(\.competingUnits)
+            .uniqued
+    }
+}
+
+extension Session {
+
+    /// Returns a warning for each of these units that is enabled at boot on this host.
+    package func competingUnitWarnings(_ units: [String]) -> [String] {
+        guard !units.isEmpty, hasServiceManager(self), place == .cluster else { return [] }
+        return units.filter(isEnabledAtBoot).map {
+            "\($0) is started both by systemd at boot and by the cluster. On every node, run: systemctl disable \($0)"
+        }
+    }
+
+    /// Returns whether systemd starts the unit at boot. It checks the output of `systemctl is-enabled`, whose exit
+    /// status is also 0 for static and alias units, which cannot be disabled.
+    private func isEnabledAtBoot(_ unit: String) -> Bool {
+        runShellLine("[ \"$(systemctl is-enabled \"$1\" 2>/dev/null)\" = enabled ]", unit)
+    }
+
+    /// Disables units on this host, and also stops them if `alsoStop` is true.
+    ///
+    /// - Returns: The units that were enabled.
+    @discardableResult package func disableUnits(_ units: [String], alsoStop: Bool) -> [String] {
+        let found = units.filter(isEnabledAtBoot)
+        for unit in found {
+            guard (try? disableAtBoot(unit, alsoStop: alsoStop)) == true else {
+                console.warning("\(unit) still starts at boot. To disable it, run: systemctl disable --now \(unit)")
+                continue
+            }
+            console.note("disabled \(unit) in systemd because the cluster now starts it")
+        }
+        return found
+    }
+}

@@ -1,0 +1,65 @@
+package import CIB
+internal import CRMSyntax
+internal import ToolSupport
+internal import XMLTree
+
+/// The differences between two configurations as readable lines. For a modified object, only the changed parts are
+/// listed.
+package struct ObjectDifference: Equatable {
+    package private(set) var removed: [String] = []
+    package private(set) var added: [String] = []
+
+    package init(from old: CIBDocument, to new: CIBDocument) {
+        let (before, after) = (Self.texts(old), Self.texts(new))
+        let known = Dictionary(before.map { ($0.name, $0.parts) }) { first, _ in first }
+        let names = Set(after.map(\.name))
+        removed = before.filter { !names.contains($0.name) }.map { $0.parts.joined(separator: " ") }
+        for (name, parts) in after {
+            guard let former = known[name] else {
+                added.append(parts.joined(separator: " "))
+                continue
+            }
+            removed += Self.line(name, former, without: parts)
+            added += Self.line(name, parts, without: former)
+        }
+    }
+
+    func print(on console: Console, indent: String = "") {
+        for line in removed {
+            console.printLines(console.styled(indent + "- " + line, .red), hanging: max(4, indent.count + 2))
+        }
+        for line in added {
+            console.printLines(console.styled(indent + "+ " + line, .green), hanging: max(4, indent.count + 2))
+        }
+    }
+
+    /// Renders each configuration object in crmsh syntax.
+    ///
+    /// - Returns: For each object, a name such as `primitive web`, and its text split into clauses such as `primitive
+    ///   web apache`, `params …` and `op monitor …`.
+    private static func texts(_ document: CIBDocument) -> [(name: String, parts: [String])] {
+        let text = ConfigurationText(of: document.configuration)
+        return orderedObjects(of: document.configuration).map { object in
+            let parts = text.render(object).split(separator: text.separator).map(String.init)
+            return (object.keyword + " " + (object.element["uname"] ?? object.id), parts)
+        }
+    }
+
+    /// Compares two versions of the object `name`, each given as a list of crmsh clauses.
+    ///
+    /// - Returns: One line that shows what is in `parts` but not in `others`, or an empty array if there is nothing to
+    ///   show.
+    private static func line(_ name: String, _ parts: [String], without others: [String]) -> [String] {
+        guard parts.first == others.first else { return [parts.joined(separator: " ")] }
+        let news = parts.filter { !others.contains($0) }.compactMap { part -> String? in
+            // For a clause such as `meta a=1 b=2`, keep the leading keywords and only the new values.
+            let words = configurationWords(part[...])
+            let title = Array(words.prefix { !$0.contains("=") })
+            guard let known = others.map({ configurationWords($0[...]) }).first(where: { $0.starts(with: title) })
+            else { return part }
+            let values = words.dropFirst(title.count).filter { !known.contains($0) }
+            return values.isEmpty ? nil : (title + values).joined(separator: " ")
+        }
+        return news.isEmpty ? [] : ["\(name): \(news.joined(separator: " "))"]
+    }
+}

@@ -1,0 +1,265 @@
+internal import Basics
+internal import CIB
+internal import CIBReading
+internal import CRMSyntax
+package import CommandSession
+internal import PostgreSQLAgent
+internal import Scheduler
+package import ToolSupport
+internal import XMLTree
+
+/// The parsed arguments of `move` and `ban`.
+private struct MoveRequest {
+    var resource: String
+    var node: String?
+    var lifetime: String?
+    var forces: Bool
+    /// Whether the request applies only to promoted instances.
+    var isPromoted: Bool
+
+    /// The part of a message that says how long the constraint lasts, such as "until you run". The caller appends the
+    /// command that removes the constraint.
+    var end: String { lifetime.map { "for \($0), or until you run" } ?? "until you run" }
+
+    init(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
+        let draft = try session.currentDraft()
+        var words = arguments.words.filter { $0 != "force" }
+        guard !words.isEmpty else { throw .usage("no resource specified, expected RESOURCE [NODE] [LIFETIME] [force]") }
+        forces = session.options.forces || arguments.words.contains("force")
+        isPromoted = arguments.has("promoted")
+        resource = words.removeFirst()
+        _ = try draft.requireResource(resource)
+        // A word that starts with "P" and is not a node name is the lifetime.
+        if let word = words.first, draft.nodeNames.contains(where: NodeName(word).matches) || !word.hasPrefix("P") {
+            node = try draft.requireNode(word)["uname"]
+            words.removeFirst()
+        }
+        lifetime = words.first
+        guard words.count <= 1 else {
+            throw .usage("unexpected argument \"\(words[1])\", expected RESOURCE [NODE] [LIFETIME] [force]")
+        }
+    }
+}
+
+package func moveResource(_ session: Session, _ arguments: Arguments) throws {
+    let request = try MoveRequest(session, arguments)
+    let status = try session.status(of: session.currentDraft().base)
+    guard let node = request.node else {
+        try ban(request, session)
+        try ExpectedOutcomes.afterWaiting(session)?.requireMoved(request.resource, to: nil, from: status)
+        return session.confirmToScript("Move constraint created for \(request.resource)")
+    }
+    let database = try DatabaseOverview.all(in: try session.currentDraft().base.root, session).first {
+        $0.answers(to: request.resource)
+    }
+    if let database, !request.forces { try requireCaughtUp(node, in: database) }
+    for consequence in database?.advice.consequences(ofSwitchingTo: node) ?? [] { session.console.warning(consequence) }
+    let moveSources = status.moveSources(of: request.resource, isPromoted: request.isPromoted)
+    if moveSources == [node], !request.forces {
+        session.console.note("resource \(request.resource) is already running on \(node)")
+    }
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+        draft.removeMoves(of: request.resource, onNode: nil, preferencesOnly: true)
+        draft.removeMoves(of: request.resource, onNode: node, preferencesOnly: false)
+        // With force, also ban the current node, but only if the resource is running on exactly one. A ban would stop
+        // a database on the node that may have the only copy of its commits.
+        if request.forces, database == nil, moveSources.count == 1, moveSources[0] != node {
+            try draft.addMove(request, node: moveSources[0], isBan: true, session)
+        }
+        try draft.addMove(request, node: node, isBan: false, session)
+    }
+    try ExpectedOutcomes.afterWaiting(session)?.requireMoved(request.resource, to: node, from: status)
+    session.confirmToScript("Move constraint created for \(request.resource) to \(node)")
+    let clear = "\(session.programName) resource clear \(request.resource)"
+    if let obstacle = status.nodes.first(where: { $0.name == node })?.obstacle {
+        session.console.note("\(node) \(obstacle); \(request.resource) will prefer that node \(request.end): \(clear)")
+    } else {
+        session.console.note("a location constraint keeps \(request.resource) on \(node) \(request.end): \(clear)")
+    }
+}
+
+/// Refuses to move a PostgreSQL primary to a standby that is behind. The move would happen at some unknown later time.
+private func requireCaughtUp(_ node: String, in database: DatabaseOverview) throws(CommandFailure) {
+    guard let primary = database.primary, primary.name != node, let objection = database.objection(toSwitchingTo: node)
+    else { return }
+    throw CommandFailure(
+        .unsafe, "cannot move \(database.id) to \(node), because \(objection)",
+        advice: "Nothing was changed. To move it as soon as \(node) has every commit, use --force.")
+}
+
+extension NodeCondition {
+    /// The reason why the node cannot accept resources now, if any.
+    var obstacle: String? {
+        if !isOnline { return "is not online" }
+        return isStandby || isStandbyAfterFailure ? "is in standby" : nil
+    }
+}
+
+package func banResource(_ session: Session, _ arguments: Arguments) throws {
+    let request = try MoveRequest(session, arguments)
+    try ban(request, session)
+    session.confirmToScript("Ban constraint created for \(request.resource)" + (request.node.map { " to \($0)" } ?? ""))
+}
+
+private func ban(_ request: MoveRequest, _ session: Session) throws {
+    let status = try session.status(of: session.currentDraft().base)
+    let present = status.places(of: request.resource).map(\.node).uniqued
+    let moveSources =
+        present.count == 1 ? present : status.moveSources(of: request.resource, isPromoted: request.isPromoted)
+    let nodes = request.node.map { [$0] } ?? moveSources
+    guard nodes.count == 1, let node = nodes.first else {
+        throw CommandFailure(
+            .usage,
+            nodes.isEmpty
+                ? "resource \(request.resource) is not running; specify the node to ban it from"
+                : "resource \(request.resource) is running on \(list(nodes, last: "and")); specify the node to ban it from"
+        )
+    }
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+        try draft.addMove(request, node: node, isBan: true, session)
+        // `crm_resource` skips this safety check, as it does in Pacemaker.
+        guard !request.forces, session.commandLine.isEmpty, draft.isChanged else { return }
+        guard try !draft.leavesAllowedNode(for: request.resource, present, session) else { return }
+        let resource = "\(session.programName) resource"
+        throw CommandFailure(
+            .unsafe,
+            "nothing was changed: banning \(request.resource) from \(node) would leave it with no node to run on",
+            advice: "To remove earlier bans, run: \(resource) clear \(request.resource). To stop it, run: "
+                + "\(resource) stop \(request.resource). To ban it anyway, use --force.")
+    }
+    session.console.note(
+        "\(request.resource) is banned from \(node) \(request.end): \(session.programName) resource clear \(request.resource)"
+    )
+}
+
+package func clearResource(_ session: Session, _ arguments: Arguments) throws {
+    guard let id = arguments.word(0) else { throw CommandFailure.usage("resource clear: no resource specified") }
+    _ = try session.currentDraft().requireResource(id)
+    let node = arguments.word(1)
+    var isInForce = false
+    let now = arguments.has("expired") ? session.facilities.now() : nil
+    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+        draft.removeMoves(of: id, onNode: node, preferencesOnly: false, expiredBy: now)
+        // With force, the node restricts only which bans are removed.
+        if arguments.has("force"), now == nil { draft.removeMoves(of: id, onNode: nil, preferencesOnly: true) }
+        isInForce = draft.isChanged
+    }
+    if session.servesCrmshScript { return session.confirmToScript("Removed migration constraints for \(id)") }
+    session.console.note(
+        isInForce ? "Removed migration constraints for \(id)" : "\(id) has no move or ban constraints to remove")
+}
+
+/// Restarts the instance of a clone or bundle on one node by banning it briefly. The other instances keep running.
+package func restartInstance(of id: String, on node: String, _ session: Session) throws {
+    let (before, place) = (session.options.waits, Arguments(words: [id, node]))
+    session.options.waits = true
+    session.facilities.interruptions.hold()
+    defer {
+        session.options.waits = before
+        session.facilities.interruptions.release()
+    }
+    do { try banResource(session, place) } catch {
+        // Always remove the temporary ban, even after an error.
+        session.options.waits = false
+        try? clearResource(session, place)
+        throw error
+    }
+    session.invalidateCachedCIB()
+    try clearResource(session, place)
+}
+
+extension ConfigurationDraft {
+    /// Returns whether this draft still allows the resource on at least one node. For a running resource, also checks
+    /// that the draft would not stop it everywhere.
+    ///
+    /// - Parameter present: The nodes where the resource is running now.
+    fileprivate func leavesAllowedNode(
+        for id: String, _ present: [String], _ session: Session
+    ) throws(CommandFailure) -> Bool {
+        let banned = configuration.child("constraints")?.children("rsc_location").filter {
+            $0["rsc"] == id && $0["score"] == "-INFINITY" && ["Started", nil].contains($0["role"])
+        }
+        // Remote nodes may have no entry in the `nodes` section.
+        let nodes = try session.status(of: base).nodes.map(\.name) + nodeNames
+        guard !Set(nodes).subtracting(banned?.compactMap { $0["node"] } ?? []).isEmpty else { return false }
+        guard try session.connection().isLive, !present.isEmpty else { return true }
+        let edited: CIBDocument
+        do { edited = try CIBDocument(self.edited) } catch { throw CommandFailure(error) }
+        let stops = try session.consequences(of: edited, insteadOf: base).stops
+        var left: Set<String> = []
+        resource(id)?.forEachDescendant { left.formUnion(stops[$0.id ?? ""] ?? []) }
+        return !left.isSuperset(of: present)
+    }
+
+    /// Adds a location constraint named `cli-prefer-RESOURCE` or `cli-ban-RESOURCE-on-NODE`, as crm_resource does.
+    fileprivate mutating func addMove(
+        _ request: MoveRequest, node: String, isBan: Bool, _ session: Session
+    ) throws(CommandFailure) {
+        let (resource, role) = (request.resource, request.isPromoted ? "Promoted" : "Started")
+        let id = isBan ? "cli-ban-\(resource)-on-\(node)" : "cli-prefer-\(resource)"
+        let score = isBan ? "-INFINITY" : "INFINITY"
+        var element = XMLElement("rsc_location", ["id": id, "rsc": resource, "role": role])
+        if let lifetime = request.lifetime {
+            guard let duration = CivilDuration(lifetime) else {
+                throw .usage(
+                    "invalid lifetime \"\(lifetime)\", expected an ISO 8601 duration such as PT30M, PT1H or P1D")
+            }
+            let end = CivilTime(epoch: session.facilities.now().seconds).adding(duration).text()
+            // Use Pacemaker's IDs, because other tools look for them.
+            let part = { (ban: String, preference: String) in
+                isBan ? "\(id)-\(ban)" : "cli-prefer-\(preference)-\(resource)"
+            }
+            element.children = [
+                XMLElement(
+                    "rule", ["id": part("rule", "rule"), "score": score, "boolean-op": "and"],
+                    children: [
+                        XMLElement(
+                            "expression",
+                            [
+                                "id": part("expr", "expr"), "attribute": "#uname", "operation": "eq", "value": node,
+                                "type": "string",
+                            ]),
+                        XMLElement(
+                            "date_expression", ["id": part("lifetime", "lifetime-end"), "operation": "lt", "end": end]),
+                    ])
+            ]
+        } else {
+            element["node"] = node
+            element["score"] = score
+        }
+        let finished = element
+        configuration.withChild("constraints") { constraints in
+            constraints.removeChildren { $0.id == id }
+            constraints.append(.element(finished))
+        }
+    }
+
+    /// Removes the location constraints that `move` and `ban` created for a resource.
+    ///
+    /// - Parameters:
+    ///   - node: The node whose constraints are removed, or `nil` for all nodes.
+    ///   - preferencesOnly: Whether to keep the bans. The constraint from `move` is then removed regardless of `node`.
+    ///   - time: If set, only constraints that have expired by this time are removed.
+    fileprivate mutating func removeMoves(
+        of resource: String, onNode node: String?, preferencesOnly: Bool, expiredBy time: WallTime? = nil
+    ) {
+        let rules = time.map { ConfigurationReader(configuration, clock: CivilClock(now: $0, offset: 0)) }
+        configuration.withChild("constraints") { constraints in
+            constraints.removeChildren { element in
+                guard let id = element.id else { return false }
+                if let rules {
+                    let place = element.child("rule")?.child("expression")?["value"] ?? ""
+                    guard let rule = element.child("rule"), !rules.passes(rule, nodeAttributes: ["#uname": place])
+                    else {
+                        return false
+                    }
+                }
+                if id == "cli-prefer-\(resource)" || id == "cli-standby-\(resource)" {
+                    return node == nil || preferencesOnly || element["node"] == node
+                }
+                guard !preferencesOnly else { return false }
+                return node.map { id == "cli-ban-\(resource)-on-\($0)" } ?? id.hasPrefix("cli-ban-\(resource)-on-")
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+internal import Basics
+internal import CommandSession
+internal import CorosyncConf
+internal import Fencing
+internal import Scheduler
+internal import ToolSupport
+
+extension ClusterSettings {
+    /// Whether both nodes keep quorum in a partition, and so race to fence each other.
+    var hasFencingRace: Bool {
+        let names = nodes.map(\.name)
+        return names.count == 2 && witness == nil
+            && names.allSatisfy { own in votes(of: [own], among: names, against: [names.filter { $0 != own }]).isQuorate
+            }
+    }
+}
+
+extension FencingRace.Shortfall {
+    /// Says what is wrong, as the end of a sentence about a network partition, and what to run.
+    func explanation(programName: String) -> String {
+        let lead = headStart > .zero ? "a head start of \(headStart.timeText) is too short" : "neither has a head start"
+        return "both nodes may power each other off, because \(lead). To fix that, run: \(programName) resource param "
+            + "\(device) set pcmk_delay_base \(setting)"
+    }
+}
+
+/// Returns the warnings of `crm status` about fence devices that are configured, but may not do what is needed.
+func fenceDeviceWarnings(_ present: ClusterSnapshot, _ session: Session) -> [String] {
+    guard present.status.summary.options.isFencingEnabled else { return [] }
+    let fencing = present.fencing()
+    var lines = fencing.knownProblems
+    if let shortfall = FencingRace(fencing)?.shortfall,
+        (try? LocalCorosyncConfiguration(session))?.settings.hasFencingRace == true
+    {
+        lines.append(
+            "If the network between the nodes fails, " + shortfall.explanation(programName: session.programName))
+    }
+    let offline = present.status.nodes.filter { $0.kind == .member && !$0.isOnline }.map(\.name)
+    let history = offline.isEmpty ? [] : (try? session.connection().fencing()) ?? []
+    for node in offline {
+        guard let last = history.last(where: { $0.target == node }), last.completesReboot,
+            case .failed(let reason) = last.state
+        else { continue }
+        lines.append(
+            "\(node) was fenced, but could not be powered on again (\(reason)). To try again, run: "
+                + "stonith_admin --unfence \(node)")
+    }
+    return lines
+}

@@ -1,0 +1,53 @@
+internal import Basics
+internal import CRMSyntax
+internal import CommandSession
+internal import ToolSupport
+
+/// What `crm --version` reports: the crmsh release whose commands the shell follows. Programs choose their commands by
+/// this number.
+let crmshVersion = "5.1.0"
+
+/// Reads command-line arguments as one line of the shell's language, as crmsh does.
+///
+/// Quotes and backslashes are interpreted, a quoted value may span several arguments, and empty arguments disappear.
+/// An argument that contains a space is taken literally.
+func rereadArguments(_ words: [String]) throws(CommandFailure) -> [String] {
+    let parts = words.indices.map { index -> String in
+        let word = words[index]
+        // Without its inner quotes, the XPath of an ACL would silently match something else.
+        let isXPath = word.hasPrefix("xpath:/")
+        let isEmptyValue = word.isEmpty && words[..<index].dropLast().last == "set"
+        return word.contains(" ") || isXPath || isEmptyValue ? shellWord(word) : word
+    }
+    do { return try splitLines(parts.joined(separator: " ")).flatMap { $0.words } } catch {
+        throw .usage(
+            "the arguments contain an unterminated quote",
+            advice:
+                "To pass a quote as part of a value, put a backslash before it, or call \"lockstep\" instead of \"crm\"."
+        )
+    }
+}
+
+/// `options NAME VALUE` and `options set NAME VALUE`: sets one of crmsh's preferences for the rest of a script.
+func runOptionsCommand(_ words: ArraySlice<String>, _ session: Session) throws(CommandFailure) {
+    let words = Array(words.first == "set" ? words.dropFirst() : words)
+    guard words.count == 2, !["show", "list"].contains(words[0]) else {
+        throw .usage(
+            "options: expected NAME VALUE, because preferences are not stored",
+            advice: "Set EDITOR in the environment, and use the options --color, --force and --wait.")
+    }
+    guard session.isShell else {
+        return session.console.warning("preferences are not stored, so setting \(words[0]) has no effect")
+    }
+    try setPreference(words[0], to: words[1], session)
+}
+
+/// Applies a crmsh preference such as `core.wait`, or warns that it has no effect.
+func setPreference(_ name: String, to value: String, _ session: Session) throws(CommandFailure) {
+    switch (name.split(separator: ".").last, Bool(flagText: value)) {
+    case ("wait", let flag?): session.options.waits = flag
+    case ("force", let flag?): session.options.forces = flag
+    case ("wait", nil), ("force", nil): throw .usage("invalid value \"\(value)\" for \(name), expected yes or no")
+    default: session.console.warning("the crmsh preference \(name) has no effect")
+    }
+}

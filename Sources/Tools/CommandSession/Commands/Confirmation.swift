@@ -1,0 +1,14 @@
+internal import ToolSupport
+
+/// Asks for confirmation on a terminal, unless forced. Without a terminal, proceeds without asking.
+package func confirm(_ session: Session, _ warning: String) throws {
+    guard session.asksForConfirmation else { return }
+    guard session.console.confirms(trimmed(warning + " Continue?")) else {
+        throw CommandFailure(.failure, "nothing was done")
+    }
+}
+
+extension Session {
+    /// Whether `confirm` asks the user.
+    package var asksForConfirmation: Bool { (console.isTerminal || console.declines) && !options.forces }
+}

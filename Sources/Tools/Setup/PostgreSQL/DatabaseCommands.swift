@@ -1,0 +1,305 @@
+internal import APIMessages
+internal import Basics
+internal import CIBReading
+internal import CRMCommands
+internal import CRMSyntax
+package import CommandSession
+internal import JSONText
+internal import PostgreSQLAgent
+internal import PostgreSQLRules
+internal import Scheduler
+internal import ToolSupport
+internal import XMLTree
+
+/// `postgresql …`: the daily work with a database that `script run postgresql` has set up.
+package let postgreSQLLevel = CommandLevel(
+    "postgresql", [], "Manage a replicated PostgreSQL database",
+    [
+        Command(
+            "status", "Show the role, timeline, lag and synchronous state of each node", usage: ["[DATABASE] [--json]"],
+            options: [CommandOption("json", "Print one JSON object for each database")], words: [.resource],
+            run: showStatus),
+        Command(
+            "switchover", "Make a standby the primary", usage: ["DATABASE [NODE]"],
+            details: """
+                Shuts the primary down, promotes the standby, moves the address, and starts the former primary as a standby.
+                Clients must reconnect. A standby that is behind is refused. Without NODE, the one that breaks the fewest
+                replication slots is chosen, and among those the one with the least lag.
+                If a replication slot would not move, or a setting would change, it warns first, and asks on a terminal.
+                Unlogged tables are not replicated, so they are empty afterwards.
+                """, words: [.resource, .node]
+        ) { session, arguments in
+            let (watch, node) = try target(arguments, session)
+            try switchOver(watch, to: node, session)
+        },
+        Command(
+            "restart", "Restart one node at a time, for new settings or a minor upgrade", usage: ["DATABASE"],
+            details:
+                "Restarts each standby, and then switches over, which restarts the former primary. Clients must reconnect once, and unlogged tables are emptied.",
+            words: [.resource], run: restart),
+        Command(
+            "rebuild", "Replace a standby's data with a new copy", usage: ["DATABASE NODE"],
+            details: "The old data directory is moved aside once the copy is complete. It is never deleted.",
+            words: [.resource, .node], run: rebuild),
+        Command(
+            "promote", "Choose the primary when no node is safe to promote",
+            usage: ["DATABASE NODE --accept-data-loss"],
+            details: """
+                Declares that the data on NODE is the database from now on. Commits that only other nodes have are given up.
+                Those nodes move their data aside and get a new copy. Use this also after restoring a backup on NODE.
+                """,
+            options: [CommandOption("accept-data-loss", "Confirm that commits may be lost")],
+            words: [.resource, .node],
+            run: choosePrimary),
+    ], defaultCommand: "status")
+
+private func target(_ arguments: Arguments, _ session: Session) throws(CommandFailure) -> (
+    watch: DatabaseWatch, node: String?
+) {
+    let watch = try DatabaseWatch(arguments.word(0), session)
+    guard let node = arguments.word(1) else { return (watch, nil) }
+    return (watch, try session.currentDraft().requireNode(node)["uname"])
+}
+
+private func showStatus(_ session: Session, _ arguments: Arguments) throws {
+    var databases = try DatabaseOverview.all(session)
+    if databases.isEmpty || !arguments.words.isEmpty {
+        databases = [try target(arguments, session).watch.read()]
+    }
+    let console = session.console
+    for database in databases {
+        if arguments.has("json") {
+            console.print(database.json(programName: session.programName).text)
+            continue
+        }
+        console.print(console.styled("\(database.id) (\(database.policy.mode))", .bold))
+        for line in database.lines + database.advice.receiverLines { console.printLines("  " + line, hanging: 4) }
+        for problem in database.problems(programName: session.programName) { console.printLines(problem, hanging: 2) }
+    }
+}
+
+/// Returns the primary's name, provided that the cluster would carry out a change now.
+private func requirePrimary(_ database: DatabaseOverview, _ session: Session) throws(CommandFailure) -> String {
+    let status = try session.status()
+    let isHeld = status.nodes.contains(where: \.isInMaintenance) || database.state.facts.isUnmanaged
+    guard let primary = database.primary, !isHeld else {
+        throw CommandFailure(
+            .unavailable,
+            isHeld
+                ? "\(database.id) is unmanaged, or it or a node is in maintenance mode"
+                : "\(database.id) has no primary",
+            advice: "Nothing was changed. For details, run: \(session.programName) status")
+    }
+    return primary.name
+}
+
+/// Warns of what a switchover would break, and asks on a terminal.
+private func accept(_ consequences: [String], _ session: Session) throws {
+    for consequence in consequences { session.console.warning(consequence) }
+    if !consequences.isEmpty { try confirm(session, "") }
+}
+
+extension DatabaseOverview {
+    /// The other nodes, beginning with the best one for a switchover.
+    fileprivate var successors: [String] {
+        others.map { (advice.consequences(ofSwitchingTo: $0.name).count, $0.lag ?? .max, $0.name) }.sorted(by: <).map(
+            \.2)
+    }
+}
+
+/// - Parameter accepted: The consequences that the user has already seen.
+private func switchOver(
+    _ watch: DatabaseWatch, to wanted: String?, accepting accepted: [String] = [], _ session: Session
+) throws {
+    let (database, id) = (try watch.read(), watch.id)
+    let primary = try requirePrimary(database, session)
+    guard wanted != primary else { return session.console.note("\(primary) is already the primary of \(id)") }
+    let candidates = wanted.map { [$0] } ?? database.successors
+    guard let node = candidates.first(where: { database.objection(toSwitchingTo: $0) == nil }) else {
+        throw CommandFailure(
+            .unsafe, "cannot switch over, because \(list(candidates.compactMap(database.objection), last: "and"))",
+            advice: "Nothing was changed. To follow the standbys, run: \(session.programName) postgresql status")
+    }
+    try requireNoPreference(against: node, database, session)
+    try accept(database.advice.consequences(ofSwitchingTo: node).filter { !accepted.contains($0) }, session)
+    session.facilities.interruptions.hold()
+    defer { session.facilities.interruptions.release() }
+    // The ID is that of `resource move`, which this replaces, and `resource clear` removes it if the command is killed.
+    let constraint = XMLElement(
+        "rsc_location", ["id": "cli-prefer-\(id)", "rsc": id, "role": "Promoted", "node": node, "score": "INFINITY"])
+    func setConstraint(_ isPresent: Bool) throws(CommandFailure) {
+        session.invalidateCachedCIB()
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            draft.configuration.withChild("constraints") { constraints in
+                constraints.removeChildren { $0.id == constraint.id }
+                if isPresent { constraints.append(.element(constraint)) }
+            }
+        }
+    }
+    try setConstraint(true)
+    let result = Result { () throws(CommandFailure) in
+        try watch.wait(for: "\(node) to become the primary") { $0.primary?.name == node }
+    }
+    try setConstraint(false)
+    _ = try result.get()
+    session.console.note("\(node) is now the primary of \(id)")
+    try watch.awaitReplication(on: [primary])
+}
+
+/// The primary would move back as soon as the other node has caught up, so clients would be disconnected twice.
+private func requireNoPreference(against node: String, _ database: DatabaseOverview, _ session: Session)
+    throws(CommandFailure)
+{
+    let constraints = try session.currentDraft().configuration.child("constraints")?.children ?? []
+    let related = [database.id] + constraints.filter { $0["with-rsc"] == database.id }.compactMap { $0["rsc"] }
+    let preference = constraints.first { constraint in
+        guard constraint.name == "rsc_location", related.contains(constraint["rsc"] ?? ""),
+            let place = constraint["node"],
+            constraint.id != "cli-prefer-\(database.id)", let score = TextValue.score(constraint["score"])
+        else { return false }
+        return place == node ? score < .zero : score > .zero
+    }
+    guard let id = preference?.id else { return }
+    throw CommandFailure(
+        .failure, "the constraint \(id) keeps the primary of \(database.id) from staying on \(node)",
+        advice: "Nothing was changed. To remove it, run: \(session.programName) configure delete \(id)")
+}
+
+private func restart(_ session: Session, _ arguments: Arguments) throws {
+    let watch = try target(arguments, session).watch
+    let database = try watch.read()
+    let primary = try requirePrimary(database, session)
+    let standbys = database.others.filter { $0.state != nil && $0.state != .stopped }.map(\.name)
+    let objections = standbys.isEmpty ? ["no standby is running"] : standbys.compactMap(database.objection)
+    guard objections.isEmpty else {
+        throw CommandFailure(
+            .unsafe, "cannot restart one node at a time, because \(list(objections, last: "and"))",
+            advice:
+                "Nothing was changed. To restart all nodes at once, run: \(session.programName) resource restart \(watch.id)"
+        )
+    }
+    let successor = database.successors.first(where: standbys.contains) ?? standbys[0]
+    try requireNoPreference(against: successor, database, session)
+    let accepted = database.advice.consequences(ofSwitchingTo: successor)
+    try accept(accepted, session)
+    for node in standbys {
+        session.console.note("restarting the standby on \(node)")
+        let limit = session.options.waitLimit
+        session.options.waitLimit = max(limit, 600)
+        defer { session.options.waitLimit = limit }
+        session.invalidateCachedCIB()
+        try session.console.muted { try restartInstance(of: watch.id, on: node, session) }
+        try watch.awaitReplication(on: [node])
+    }
+    try switchOver(watch, to: successor, accepting: accepted, session)
+    let restarted = try watch.awaitReplication(on: standbys + [primary])
+    session.console.note("restarted \(watch.id) on all nodes")
+    for problem in restarted.advice.settingProblems(programName: session.programName) {
+        session.console.warning(problem)
+    }
+}
+
+private func rebuild(_ session: Session, _ arguments: Arguments) throws {
+    guard case (let watch, let node?) = try target(arguments, session) else {
+        throw CommandFailure.usage("postgresql rebuild: expected a database and a node")
+    }
+    let database = try watch.read()
+    let primary = try requirePrimary(database, session)
+    guard node != primary else {
+        throw CommandFailure(
+            .unsafe, "\(node) is the primary",
+            advice: "First run: \(session.programName) postgresql switchover \(watch.id)")
+    }
+    let needs = DatabaseSurvey(
+        try DatabaseTask.survey.run(on: primary, database.parameters, String(database.nodes.count), session)
+    ).needs
+    if case let problems = try needs.problems(on: node, needsSpace: true, database.parameters, session),
+        !problems.isEmpty
+    {
+        throw CommandFailure(.cannotCreate, problems.joined(separator: "\n"), advice: "Nothing was changed.")
+    }
+    try confirm(session, "The data on \(node) will be moved aside, and copied again from \(primary).")
+    try DatabaseTask.rebuild.run(on: node, database.parameters, database.primitive, session)
+    if database.nodes.contains(where: { $0.name == node && $0.state == .stopped }) {
+        return session.console.note(
+            "the copy begins when \(watch.id) next starts on \(node). If it has failed there, run: \(session.programName) resource cleanup \(watch.id)"
+        )
+    }
+    func own(_ database: DatabaseOverview) -> DatabaseOverview.Node? { database.nodes.first { $0.name == node } }
+    try watch.wait(for: "the copy to begin") {
+        own($0)?.state == .copying || own($0)?.details.formerDirectories != own(database)?.details.formerDirectories
+    }
+    try watch.awaitReplication(on: [node])
+    session.console.note("\(node) has a new copy of \(watch.id)")
+}
+
+private func choosePrimary(_ session: Session, _ arguments: Arguments) throws {
+    guard case (let watch, let node?) = try target(arguments, session) else {
+        throw CommandFailure.usage("postgresql promote: expected a database and a node")
+    }
+    let (database, program) = (try watch.read(), session.programName)
+    let facts = database.state.facts
+    if let running = database.nodes.first(where: {
+        $0.state == .primary && ($0.name != node || $0.isPromotable)
+    }) {
+        throw CommandFailure(
+            .unsafe, "\(running.name) is running as the primary",
+            advice:
+                "To move it without loss, run: \(program) postgresql switchover \(watch.id). To discard its commits, stop \(watch.id) first."
+        )
+    }
+    if let safe = database.nodes.first(where: \.isPromotable), !facts.isUnmanaged {
+        throw CommandFailure(
+            .unsafe, "\(safe.name) has every commit, so nothing needs to be lost",
+            advice:
+                "To see why it is not promoted, run: \(program) explain \(watch.id). To discard its commits, stop \(watch.id) first."
+        )
+    }
+    guard facts.mayRecord else {
+        throw CommandFailure(
+            .unavailable, "a node that is missing may still be the primary",
+            advice: "To see what the cluster is waiting for, run: \(program) status")
+    }
+    let survey = DatabaseSurvey(try DatabaseTask.survey.run(on: node, database.parameters, nil, session))
+    guard let system = survey.system else {
+        throw CommandFailure(.noInput, "\(node) has no database in \(database.parameters["data_directory"] ?? "")")
+    }
+    guard !survey.isRecoveringToTarget else {
+        throw CommandFailure(
+            .unsafe, "the recovery on \(node) has not ended, and the cluster would continue it beyond its target",
+            advice:
+                "Nothing was changed. Start PostgreSQL there by hand. When it has paused at the target, run SELECT pg_wal_replay_resume(), and stop it."
+        )
+    }
+    let others = facts.record?.holders.filter { $0 != node } ?? []
+    let loss =
+        "Commits that \(node) lacks will be lost\(others.isEmpty ? "" : ", even if \(list(others, last: "or")) returns")."
+    guard arguments.has("accept-data-loss") else {
+        throw CommandFailure(
+            .unsafe, "nothing was changed", advice: loss + " To agree to that, add --accept-data-loss.")
+    }
+    if survey.replaysArchive {
+        session.console.warning(
+            "restore_command is set, so this backup will be rolled forward to the end of the archive, including any mistakes in it. "
+                + "To stop earlier, first do a point-in-time recovery by hand")
+        guard session.options.forces || session.console.isTerminal else {
+            throw CommandFailure(.unsafe, "nothing was changed", advice: "To agree to that, add --force.")
+        }
+    }
+    try confirm(session, loss)
+    let latest = (facts.reports.values.compactMap(\.written) + [facts.record?.version].compactMap { $0 }).max()
+    // It needs a timeline that the lost primary has not used, even if it was shut down cleanly.
+    let used = max(survey.timeline, facts.record.flatMap { $0.system == system ? $0.timelines.last : nil } ?? 0)
+    let record = ReplicationRecord(
+        choosing: node, system: system, timelines: survey.replaysArchive ? [] : [survey.timeline, used &+ 1],
+        after: latest, at: session.facilities.now().seconds)
+    try ClusterLink(resource: database.primitive, session).replace(facts.record, with: record)
+    guard database.isEnabled, !facts.isUnmanaged,
+        database.nodes.contains(where: { $0.name == node && $0.state != .stopped })
+    else {
+        return session.console.note("\(node) will be the primary when \(watch.id) next starts there")
+    }
+    try watch.awaitReplication(includingCopies: false)
+    session.console.note(
+        "\(node) is now the primary of \(watch.id). The other nodes will move their data aside and get a new copy")
+}

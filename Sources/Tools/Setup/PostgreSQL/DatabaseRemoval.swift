@@ -1,0 +1,113 @@
+internal import APIMessages
+internal import CIB
+internal import CIBReading
+internal import CRMSyntax
+package import CommandSession
+internal import JSONText
+internal import PostgreSQLAgent
+internal import PostgreSQLRules
+package import ToolSupport
+internal import XMLTree
+
+/// Undoes `DatabaseSetup`: deletes the resources, and hands the primary back to systemd.
+///
+/// - Returns: `false`, without doing anything, if `name` is not a database.
+package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
+    guard let database = try DatabaseOverview.all(session).first(where: { $0.answers(to: name) }) else { return false }
+    let (id, program) = (database.id, session.programName)
+    guard let primary = database.primary?.name, !database.state.facts.isUnmanaged else {
+        throw CommandFailure(
+            .unavailable, "\(id) must be running and managed, so that it is certain which node has the data",
+            advice: "Nothing was changed. For details, run: \(program) postgresql status")
+    }
+    // This fails for a user who could delete the resources, but not hand the database back.
+    try DatabaseTask.survey.run(on: primary, database.parameters, nil, session)
+    let draft = try session.currentDraft()
+    let constraints = draft.configuration.child("constraints")?.children ?? []
+    let addresses = constraints.filter {
+        $0["with-rsc"] == id && $0.id?.hasPrefix("\($0["rsc"] ?? "")-with-") == true
+            || $0.placesReaders(of: database.primitive)
+    }
+    .compactMap { $0["rsc"] }.filter { draft.resource($0)?["type"] == "VirtualIP" }
+    let partners = constraints.filter { constraint in
+        let named = constraint.constrainedResources
+        return named.contains(where: ([id] + addresses).contains) && !named.allSatisfy(([id] + addresses).contains)
+    }
+    guard partners.isEmpty else {
+        throw CommandFailure(
+            .failure, "other resources depend on \(id) through \(list(partners.compactMap(\.id), last: "and"))",
+            advice: "Nothing was changed. First unprotect those applications, or delete those constraints.")
+    }
+    for node in database.others where node.details.unarchived > 0 {
+        session.console.warning(
+            "nothing will archive the WAL that is still waiting on \(node.name). Take a new backup afterwards")
+    }
+    try confirm(
+        session,
+        "\(list([id] + addresses, last: "and")) will be stopped and deleted. The database will then run on \(primary) only."
+    )
+    session.facilities.interruptions.hold()
+    defer { session.facilities.interruptions.release() }
+    let last = try stopAndDelete(database, addresses: addresses, session)
+    do { try DatabaseTask.release.run(on: last, database.parameters, nil, session) } catch {
+        throw CommandFailure(
+            error.code, error.message,
+            advice: "The resources were deleted, and PostgreSQL is stopped. \(last) has the latest commits.")
+    }
+    try forgetDatabase(database.primitive, session)
+    session.console.note("stopped and deleted \(list([id] + addresses, last: "and"))")
+    if DatabaseSurvey(try DatabaseTask.survey.run(on: last, database.parameters, nil, session)).isRunning {
+        session.console.note("systemd now runs PostgreSQL on \(last), without its virtual address")
+    } else {
+        session.console.warning("PostgreSQL is stopped. Start it on \(last), which has the latest commits")
+    }
+    return true
+}
+
+/// Stops and deletes the resources of a database. Returns its last primary, because a failover may come in between.
+func stopAndDelete(_ database: DatabaseOverview, addresses: [String], _ session: Session) throws -> String {
+    let (id, advice) = (database.id, "Nothing was deleted. To find out why, run: \(session.programName) status")
+    session.options.waitLimit = max(session.options.waitLimit, 600)
+    let stopped = try stopForRemoval([id] + addresses, wereRunning: true, session) {
+        try session.waitUntilIdle(advice: advice)
+        return try DatabaseWatch(id, session).wait(for: "\(id) to stop") {
+            $0.nodes.allSatisfy { $0.state == nil || $0.state == .stopped }
+        }
+    }
+    guard let last = stopped.state.facts.record?.primary else {
+        throw CommandFailure(.failure, ClusterFacts.Obstacle.noRecord.reason, advice: advice)
+    }
+    session.invalidateCachedCIB()
+    try session.edit(checks: false) { draft throws(CommandFailure) in
+        for resource in addresses + [database.primitive] { _ = try draft.delete(resource) }
+    }
+    return last
+}
+
+/// Deletes the record and the password of a primitive that is not in the configuration.
+func forgetDatabase(_ primitive: String, _ session: Session) throws(CommandFailure) {
+    let record = XMLElement("cluster_property_set", ["id": ReplicationRecord.prefix + primitive])
+    _ = try session.connection().change([.delete(record, in: .section(.clusterOptions))], expecting: nil)
+    try session.connection().perform(.setSecret(resource: primitive, parameter: "password", value: nil))
+}
+
+/// Refuses to remove a node for good while it alone has every commit of a database. With `--force`, it only warns.
+package func requireOtherCopies(than node: String, _ session: Session) throws(CommandFailure) {
+    for database in try DatabaseOverview.all(session) where database.state.facts.record?.holders == [node] {
+        let problem = "only \(node) has every commit of \(database.id), which would stay down without it"
+        guard session.options.forces else {
+            throw CommandFailure(
+                .unsafe, "cannot remove \(node): \(problem)",
+                advice: "Wait until a standby is synchronous; see: \(session.programName) postgresql status. "
+                    + "If \(node) is gone for good, use --force.")
+        }
+        session.console.warning(problem)
+    }
+}
+
+extension XMLElement {
+    /// Whether this is the constraint that places the readers' address of a primitive.
+    fileprivate func placesReaders(of primitive: String) -> Bool {
+        children.contains { $0["score-attribute"] == DatabaseState.readersAttribute(of: primitive) }
+    }
+}

@@ -1,0 +1,182 @@
+internal import Agents
+internal import Applications
+internal import Basics
+internal import CIBReading
+internal import CRMSyntax
+internal import ToolSupport
+internal import XMLTree
+
+// Stores an `Application` as resources. `ApplicationCatalog` reads it back.
+extension ConfigurationDraft {
+    var catalog: ApplicationCatalog { ApplicationCatalog(ConfigurationReader(configuration)) }
+
+    /// Makes the configuration describe an application. It changes only what differs, so edits by hand are kept.
+    mutating func write(_ application: Application) throws(CommandFailure) {
+        let (id, old) = (application.id, catalog.application(application.id))
+        if old == nil { try create(application) }
+        if let old, old.workload != application.workload {
+            try set(application.workload.parameters, in: "instance_attributes", of: id)
+        }
+        func text(_ paths: [String]) -> String? { paths.isEmpty ? nil : paths.joined(separator: " ") }
+        try set(
+            [
+                "health-check": application.check, "health-startup": application.startup,
+                "required-files": text(application.files), DataPolicy.attribute: application.dataPolicy.rawValue,
+                "data-paths": text(application.dataPaths),
+            ], in: "meta_attributes", of: id)
+        if let old, old.interval != application.interval {
+            try writeInterval(of: application, isNew: old.interval == nil)
+        }
+        try writeAddresses(of: application, replacing: old?.addresses ?? [])
+        try writeDependencies(of: application, replacing: old)
+        try writeHome(of: application, replacing: old?.home)
+
+        // Without stickiness, the scheduler moves resources to balance the load.
+        let catalog = catalog
+        let moving = application.isOnAllNodes ? catalog.group(of: id) : outermost(id)
+        if ConfigurationDraft(base).resource(moving) == nil, let member = catalog.primitives(in: moving).last,
+            TextValue.score(member.meta["resource-stickiness"]) ?? .zero <= .zero
+        {
+            try set(["resource-stickiness": "1"], in: "meta_attributes", of: moving)
+        }
+    }
+
+    mutating func add(_ words: String...) throws(CommandFailure) { try add(try parseStatement(words)) }
+
+    mutating func set(_ values: KeyValuePairs<String, String?>, in kind: String, of id: String) throws(CommandFailure) {
+        let present = ConfigurationReader(configuration).values(of: resource(id), in: kind)
+        for (name, value) in values where value != present[name] { try setValue(name, value, in: kind, ofResource: id) }
+    }
+
+    /// Returns `name`, with a number if that ID is taken.
+    func freeID(_ name: String) -> String {
+        (1...).lazy.map { $0 == 1 ? name : name + String($0) }.first { configuration.firstDescendant(id: $0) == nil }
+            ?? name
+    }
+
+    private mutating func create(_ application: Application) throws(CommandFailure) {
+        let (id, agent) = (application.id, application.workload.agent)
+        // A unit's own timeouts apply.
+        let operations =
+            (agent.standard == .systemd ? "" : "op start timeout=90s op stop timeout=90s")
+            + " op monitor interval=\(application.interval ?? "10s")" + (agent == .container ? " timeout=30s" : "")
+        let script = ServiceScript(name: id, summary: "", agent: agent.description, settings: operations, example: "")
+        var line = script.line(
+            id, application.workload.parameters.words + (agent == .process ? ["stop_timeout=60"] : []))
+        line.insert(
+            contentsOf: ["meta", "\(DataPolicy.attribute)=\(application.dataPolicy.rawValue)"],
+            at: line.firstIndex(of: "op") ?? line.count)
+        for words in [line] + ServiceScript.arrangement(of: id, needing: [], onAllNodes: application.isOnAllNodes) {
+            try add(try parseStatement(words))
+        }
+    }
+
+    private mutating func writeInterval(of application: Application, isNew: Bool) throws(CommandFailure) {
+        guard let interval = application.interval else { return }
+        if isNew { return try add("monitor", application.id, interval) }
+        configuration.withChild("resources") { resources in
+            _ = resources.editResource(application.id) { primitive in
+                primitive.withChild("operations") {
+                    if let index = $0.children.firstIndex(where: \.isRecurringMonitor) {
+                        $0.children[index]["interval"] = interval
+                    }
+                }
+            }
+        }
+    }
+
+    private mutating func writeHome(of application: Application, replacing old: String?) throws(CommandFailure) {
+        let (id, top) = (application.id, outermost(application.id))
+        let own = (configuration.child("constraints")?.children ?? []).filter {
+            $0.id == id + Application.homeEnding
+                || $0.id?.hasSuffix(Application.homeEnding) == true && [id, top].contains($0["rsc"])
+        }
+        // A new group takes over its members' constraints, but this one must hold if the application leaves the group.
+        guard application.home != old || own.contains(where: { $0["rsc"] != id }) else { return }
+        for name in own.compactMap(\.id) { _ = try delete(name) }
+        // A ban from its only node would keep it down.
+        try set(["migration-threshold": application.home.map { _ in "INFINITY" }], in: "meta_attributes", of: id)
+        guard let home = application.home else { return }
+        try add("location", id + Application.homeEnding, id, "rule", "-inf:", "#uname", "ne", home)
+    }
+
+    // MARK: - Addresses
+
+    private mutating func writeAddresses(of application: Application, replacing old: [Application.Address])
+        throws(CommandFailure)
+    {
+        let (id, group) = (application.id, catalog.group(of: application.id))
+        let own = application.addresses.filter { !$0.isShared }
+        var spare = try handOver(old.filter { !$0.isShared && !own.map(\.id).contains($0.id) }.compactMap(\.id))
+        if !own.isEmpty, resource(group) != nil, container(of: id) == nil { try addMember(id, toGroup: group, nil) }
+        for address in own {
+            // Changing a resource, unlike replacing it, restarts the application around its address.
+            let name = address.id ?? (spare.isEmpty ? freeID("\(id)-vip") : spare.removeFirst())
+            if resource(name) == nil {
+                try add(try parseStatement(try ServiceScript.named("virtual-ip").line(name, address.parameters.words)))
+            } else if !old.contains(address) {
+                try set(address.parameters, in: "instance_attributes", of: name)
+            }
+            if resource(group) == nil {
+                for words in ServiceScript.arrangement(of: id, needing: [name], onAllNodes: application.isOnAllNodes)
+                where words[0] != "clone" {
+                    try add(try parseStatement(words))
+                }
+            } else if container(of: name) == nil {
+                try addMember(name, toGroup: group, application.isOnAllNodes ? nil : (isAfter: false, member: id))
+            }
+        }
+        for name in spare { _ = try delete(name) }
+        for name in catalog.lateAddresses(of: application) { try move(name, to: (isAfter: false, member: id)) }
+    }
+
+    /// Gives each address to an application that shares it, and returns those that none does.
+    mutating func handOver(_ addresses: [String]) throws(CommandFailure) -> [String] {
+        var left: [String] = []
+        for name in addresses {
+            func isMeant(_ address: Application.Address) -> Bool { address.id == name && address.isShared }
+            var sharers = catalog.applications.filter { $0.addresses.contains(where: isMeant) }
+            guard let index = sharers.first?.addresses.firstIndex(where: isMeant), let group = container(of: name)?.id
+            else {
+                left.append(name)
+                continue
+            }
+            sharers[0].addresses[index].isShared = false
+            let ties = sharers.flatMap { [$0.id, outermost($0.id)] }
+            let isLast = resource(group)?.children("primitive").count == 1
+            for constraint in configuration.child("constraints")?.children ?? []
+            where constraint.constrainedResources.contains(where: { $0 == name || isLast && $0 == group }) {
+                // Those of the sharers are written again below.
+                if !constraint.constrainedResources.contains(where: ties.contains) {
+                    notes.append("deleted the constraint \(constraint.id ?? "")")
+                }
+                removeConstraints { $0 == constraint }
+            }
+            if isLast {
+                _ = try delete(group)
+            } else {
+                try removeMember(name, fromGroup: group)
+            }
+            for sharer in sharers { try write(sharer) }
+        }
+        return left
+    }
+
+    /// Moves a primitive within its group, next to another member or to the end.
+    mutating func move(_ id: String, to place: (isAfter: Bool, member: String)?) throws(CommandFailure) {
+        guard let holder = container(of: id), holder.children("primitive").count > 1, let group = holder.id else {
+            return
+        }
+        try removeMember(id, fromGroup: group)
+        try addMember(id, toGroup: group, place)
+    }
+
+    mutating func removeConstraints(where isMeant: (XMLElement) -> Bool) {
+        configuration.withChild("constraints") { $0.removeChildren(where: isMeant) }
+    }
+}
+
+extension KeyValuePairs<String, String?> {
+    /// `NAME=VALUE` for each value that is not `nil`.
+    var words: [String] { compactMap { name, value in value.map { "\(name)=\($0)" } } }
+}

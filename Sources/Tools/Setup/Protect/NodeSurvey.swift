@@ -1,0 +1,89 @@
+internal import APIMessages
+internal import Applications
+internal import CIBReading
+internal import CRMSyntax
+internal import CommandSession
+internal import ToolSupport
+
+/// What the members have found out about an application that is to be protected or changed.
+struct NodeSurvey {
+    let inspection: NodeInspection
+    /// The IDs of its addresses that are new or have changed.
+    let addresses: [String]
+    private let application: Application
+    private let isCheckNew: Bool
+    private var id: String { application.id }
+
+    /// - Parameter draft: The configuration with the application in it.
+    init(
+        _ wanted: Application, replacing old: Application?, in draft: ConfigurationDraft, on nodes: [String],
+        _ session: Session
+    )
+        throws(CommandFailure)
+    {
+        application = draft.catalog.application(wanted.id) ?? wanted
+        let new = application.addresses.filter { !$0.isShared && old?.addresses.contains($0) != true }
+        addresses = new.compactMap(\.id)
+        // A check cannot pass before its address exists, or if it is meant for the next version of the application.
+        isCheckNew =
+            wanted.check != old?.check && wanted.workload == old?.workload ?? wanted.workload
+            && !new.contains(where: wanted.isChecked)
+        inspection = try NodeInspection(of: addresses + [wanted.id], in: draft, on: nodes, session)
+    }
+
+    /// The nodes on which the application is running, sorted.
+    var running: [String] { inspection.nodes(.running, id) }
+
+    /// The node on which the application will stay, because it or one of its addresses is there already.
+    var place: String? {
+        (application.isOnAllNodes ? nil : running.first) ?? addresses.flatMap { inspection.nodes(.running, $0) }.first
+    }
+
+    /// The pairs of resources that systemd ties together, and the configuration does not.
+    var missingDependencies: [(id: String, need: String)] {
+        inspection.findings.sorted { $0.key < $1.key }.flatMap(\.value).filter { $0.kind == .requiresResource }
+            .map { [$0.subject, $0.detail] }.uniqued.map { ($0[0], $0[1]) }
+    }
+
+    /// Names the places with data of a kind, or returns `nil` if there are none.
+    func data(_ kind: NodeFinding.Kind) -> String? {
+        let places = inspection.details(kind, id).map(\.detail)
+        return places.isEmpty ? nil : dataSummary(places)
+    }
+
+    /// Returns what rules out protecting the application, apart from its data. Each problem names the remedy.
+    ///
+    /// - Parameter source: The node from which files are about to be copied, so that the others may lack them.
+    func problems(copyingFrom source: String?, adoptsAddresses: Bool) -> [String] {
+        var found = inspection.details(.obstacle, id)
+        found += inspection.details(.notReady, id).filter { $0.node == source ?? $0.node }
+        found += inspection.details(.unhealthy, id).filter { _ in isCheckNew }.map {
+            ($0, "\(id) is running, but its health check fails (\($1)). Correct --check, or repair the service")
+        }
+        var problems = found.map(\.detail).uniqued.map { problem in
+            "\(list(found.filter { $0.detail == problem }.map(\.node).uniqued, last: "and")): \(problem)"
+        }
+        if !application.isOnAllNodes, running.count > 1 {
+            let command =
+                "\(application.workload.unit == nil ? "podman" : "systemctl") stop \(application.workload.containerName ?? application.workload.identity.value)"
+            problems.append(
+                "\(id) is running on \(list(running, last: "and")). If it keeps no data, add --all-nodes. "
+                    + "Otherwise, on all nodes but one, run: \(command)")
+        }
+        for address in addresses {
+            if let conflict = inspection.conflict(overAddressOf: address, adopts: adoptsAddresses) {
+                problems.append(conflict)
+            } else if let (node, ip) = inspection.details(.running, address).first(where: { $0.node != place }) {
+                problems.append(
+                    "\(node): the address \(ip) is assigned there, but belongs on \(place ?? ""). Remove it first")
+            } else {
+                problems += inspection.obstacles(toAddress: address)
+            }
+        }
+        guard source == nil else { return problems }
+        return problems
+            + FileDifference.all(in: inspection.findings).map {
+                "\($0.problem). To replace the other nodes' copies with this node's, add --copy-files"
+            }
+    }
+}

@@ -1,0 +1,91 @@
+package import CRMCommands
+package import CommandSession
+package import ToolSupport
+
+/// `protect …`: puts an application under the cluster's control, after checking every node.
+package let protectCommand = Command(
+    "protect", "Keep your own application running: a unit, command or container",
+    usage: [
+        "UNIT|NAME [OPTIONS]", "--command COMMAND [OPTIONS]", "--container NAME [OPTIONS]", "--image IMAGE [OPTIONS]",
+    ],
+    details: """
+        Checks that every node could run the application, shows the plan, adds ordinary resources, and waits until they
+        have started. If a check fails, nothing is changed. A unit or container that is already running is adopted
+        without a restart, and the unit no longer starts at boot. "unprotect" undoes this.
+
+        Data is not copied to other nodes. If the application keeps any on its node, choose what happens: with "--data
+        local" it stays on that node, with "--data disposable" it may move without the data, and "--data shared" says that
+        all nodes mount the same storage. For data on a file system of the cluster, name that resource with --needs.
+        For PostgreSQL's unit, it runs "script run postgresql", which replicates the data.
+
+        To change an application, run the command again with its name. An option that you leave out stays as it is, and
+        the value "none" removes a setting.
+          protect postgresql --address 10.0.0.9
+          protect myapp.service --address 10.0.0.10 --check http://localhost:8080/health --file /etc/myapp
+          protect redis-server --address 10.0.0.10 --data disposable
+          protect myapp --needs redis-server
+          protect --command '/opt/shop/server --port 8080' --user shop --address 10.0.0.11
+          protect --image localhost/wiki --run-options '-p 80:80' --address 10.0.0.12
+        """,
+    options: [
+        CommandOption(
+            "address", "a", value: "IP[/PREFIX]", "Virtual IP address that moves with the application (repeatable)"),
+        CommandOption("interface", value: "NAME", "Interface for the addresses (default: the one in their network)"),
+        CommandOption("check", value: "CHECK", "Health check: an HTTP or HTTPS URL, tcp://HOST:PORT, or a command"),
+        CommandOption("interval", value: "TIME", "Time between monitors (default: 5s with --check, otherwise 10s)"),
+        CommandOption("startup", value: "TIME", "Time allowed to pass the check after a start (default: 60s)"),
+        CommandOption(
+            "data", value: "POLICY", choices: ["local", "disposable", "shared", "none"],
+            "What happens to its data: local, disposable or shared"),
+        CommandOption(
+            "data-path", value: "PATH", "File or directory with data that is not found otherwise (repeatable)"),
+        CommandOption("needs", value: "RESOURCE", "File system, application or database that it needs (repeatable)"),
+        CommandOption("file", value: "PATH", "File or directory that should be the same on all nodes (repeatable)"),
+        CommandOption("copy-files", "Copy those files from this node to the others first"),
+        CommandOption("all-nodes", "Run a stateless application on all nodes, and move only the addresses"),
+        CommandOption("name", value: "ID", "Name of the resource (default: that of the application)"),
+        CommandOption("command", value: "COMMAND", "Shell command that runs in the foreground"),
+        CommandOption("user", value: "USER", "User that runs the command (default: root)"),
+        CommandOption("directory", value: "PATH", "Working directory of the command"),
+        CommandOption("container", value: "NAME", "Podman container that exists on every node"),
+        CommandOption("image", value: "IMAGE", "Podman image from which to create a container at each start"),
+        CommandOption("run-options", value: "OPTIONS", "Options of podman run for that container"),
+        CommandOption("dry-run", "n", "Only check the nodes and show the plan"),
+    ]
+) { session, arguments in
+    let procedure = try protection(arguments, session)
+    if arguments.has("dry-run") { try procedure.plan().show(on: session.console) } else { _ = try procedure.run() }
+}
+
+/// Checks the cluster and all nodes, and returns the procedure for the arguments of `protect`.
+package func protection(_ arguments: Arguments, _ session: Session) throws -> any SetupProcedure {
+    guard let answers = try databaseAnswers(arguments) else { return try ProtectProcedure(arguments, session) }
+    return try DatabaseSetup(try DatabaseRequest(answers), session)
+}
+
+/// Returns the arguments of `script run postgresql` if the unit is PostgreSQL's. Moving that unit would leave the data
+/// behind.
+private func databaseAnswers(_ arguments: Arguments) throws(CommandFailure) -> [String]? {
+    guard arguments.words.count == 1, case let unit = arguments.words[0].replacing(".service", with: ""),
+        unit == "postgresql" || unit.hasPrefix("postgresql@")
+            || unit.hasPrefix("postgresql-") && unit.last?.isNumber == true
+    else { return nil }
+    let other = arguments.values.first { !["address", "interface", "name", "dry-run"].contains($0.option) }
+    guard other == nil, arguments.all("address").count == 1,
+        let address = arguments.value("address")?.split(separator: "/")
+    else {
+        throw .usage(
+            "protect: PostgreSQL takes one --address, and optionally --interface and --name",
+            advice: "For more settings, run: crm script show postgresql")
+    }
+    // Debian's units are called postgresql@RELEASE-NAME.
+    let instance = unit.split(separator: "@").dropFirst().first?.split(separator: "-", maxSplits: 1).joined(
+        separator: "/")
+    let values: KeyValuePairs<String, String?> = [
+        "id": arguments.value("name") ?? "db", "virtual-ip:ip": address.first.map(String.init),
+        "virtual-ip:cidr_netmask": address.dropFirst().first.map(String.init),
+        "virtual-ip:nic": arguments.value("interface"),
+        "config_file": instance.map { "/etc/postgresql/\($0)/postgresql.conf" },
+    ]
+    return values.words
+}

@@ -1,0 +1,263 @@
+internal import APIMessages
+internal import Agents
+internal import Applications
+internal import Basics
+internal import CIBReading
+internal import CRMCommands
+internal import CRMSyntax
+internal import CommandSession
+internal import Linux
+internal import ResourceHost
+internal import ToolSupport
+internal import XMLTree
+
+/// What `crm protect` was asked for. For an application that exists, an option that is left out changes nothing, and the
+/// value `none` removes a setting.
+struct ProtectRequest {
+    /// The application as it is configured now, if it is.
+    let existing: Application?
+    private(set) var wanted: Application
+    private let arguments: Arguments
+    private let catalog: ApplicationCatalog
+
+    /// Checks everything that needs no other node.
+    init(_ arguments: Arguments, _ catalog: ApplicationCatalog, _ session: Session) throws(CommandFailure) {
+        (self.arguments, self.catalog) = (arguments, catalog)
+        (existing, wanted) = try Self.identify(arguments, catalog, session)
+        if arguments.has("all-nodes") {
+            guard existing?.isOnAllNodes ?? true else {
+                throw .usage(
+                    "protect: \(wanted.id) runs on one node, and that cannot be changed while it is protected",
+                    advice: "First run: \(session.programName) unprotect \(wanted.id)")
+            }
+            wanted.isOnAllNodes = true
+        }
+        wanted.files = try paths("file") ?? wanted.files
+        wanted.dataPaths = try paths("data-path") ?? wanted.dataPaths
+        wanted.dataPolicy = arguments.value("data").flatMap(DataPolicy.init) ?? wanted.dataPolicy
+        try readAddresses()
+        try readCheck()
+        try readNeeds()
+        let kind = wanted.workload.identity.kind
+        let dependentOptions = [
+            ("user", "command", kind == "command"), ("directory", "command", kind == "command"),
+            ("run-options", "image", kind == "image"), ("copy-files", "file", !wanted.files.isEmpty),
+            ("interface", "address", wanted.addresses.contains { !$0.isShared }),
+            ("startup", "check", wanted.check != nil),
+        ]
+        for (option, needed, isPresent) in dependentOptions where values(option)?.isEmpty == false && !isPresent {
+            throw .usage("protect: --\(option) requires --\(needed)")
+        }
+    }
+
+    /// Returns `nil` if the option was left out.
+    private func values(_ option: String) -> [String]? { arguments.settings(option) }
+
+    // MARK: - What runs
+
+    private static func identify(_ arguments: Arguments, _ catalog: ApplicationCatalog, _ session: Session)
+        throws(CommandFailure) -> (existing: Application?, wanted: Application)
+    {
+        let all = catalog.primitives.compactMap { catalog.application($0.id) }
+        let kinds = ["command", "container", "image"].count(where: arguments.has)
+        let isByName =
+            arguments.words.count == 1
+            && all.contains { $0.id == arguments.word(0) && $0.id == arguments.value("name") ?? $0.id }
+        guard arguments.words.count + kinds == 1 || isByName && kinds == 1 else {
+            throw .usage(
+                "protect: expected exactly one unit, --command, --container or --image",
+                advice: "For example: crm protect myapp.service --address 10.0.0.10")
+        }
+        let name = arguments.value("name")
+        let named = all.first { $0.id == name ?? arguments.word(0) }
+        let given = if let named, isByName, kinds == 0 { named.workload } else { try workload(arguments) }
+        let twins = all.filter { $0.workload.identity == given.identity }
+        let existing = named ?? (name == nil && twins.count == 1 ? twins.first : nil)
+        var wanted = existing ?? Application(id: name ?? defaultName(of: given), workload: given)
+        guard isIdentifier(wanted.id) else {
+            throw .usage("protect: \"\(wanted.id)\" is not a valid resource name", advice: "Choose one with --name.")
+        }
+        var rival = existing == nil && !catalog.primitives(in: wanted.id).isEmpty ? wanted.id : nil
+        switch (wanted.workload, given) {
+        case (.command(_, let user, let directory), .command(let line, _, _)):
+            wanted.workload = .command(
+                line, user: arguments.setting("user", or: user),
+                directory: arguments.setting("directory", or: directory))
+        case (.image(_, let name, let options), .image(let image, _, _)):
+            wanted.workload = .image(
+                image, name: existing == nil ? wanted.id : name, options: arguments.setting("run-options", or: options))
+        default: if wanted.workload.identity != given.identity { rival = wanted.id }
+        }
+        let competitor = catalog.primitives.first { other in
+            if other.id != wanted.id, [.podman, .container].contains(AgentReference(of: other.element)) {
+                return wanted.workload.containerName == catalog.reader.parameters(of: other).first {
+                    $0.name == "name"
+                }?.value ?? other.id
+            }
+            return other.id != wanted.id
+                && AgentReference(of: other.element)?.competingUnits.contains {
+                    AgentReference(.systemd, $0).unitName == given.unit
+                } == true
+        }
+        if let other = rival ?? competitor?.id
+            ?? twins.first(where: { $0.id != wanted.id && $0.workload == wanted.workload })?.id
+        {
+            throw CommandFailure(
+                .exists, "the resource \(other) already has this \(rival == nil ? "application" : "name")",
+                advice: (rival == nil ? "" : "Choose another with --name. ")
+                    + "To see it, run: \(session.programName) configure show \(other)")
+        }
+        if existing == nil, catalog.reader.nodes.contains(where: { NodeName(wanted.id).matches($0["uname"]) }) {
+            throw CommandFailure(
+                .exists, "a node is also called \(wanted.id)", advice: "Choose another name with --name.")
+        }
+        return (existing, wanted)
+    }
+
+    private static func defaultName(of workload: Workload) -> String {
+        // A script says more than its interpreter.
+        let words = workload.identity.value.split(separator: " ").filter { !$0.contains("=") }
+        let isScript = words.count > 1 && [".py", ".sh", ".js", ".rb", ".pl"].contains(where: words[1].hasSuffix)
+        let file = words.dropFirst(isScript ? 1 : 0).first?.split(separator: "/").last?.prefix {
+            $0 != "." && $0 != ":"
+        }
+        return String((file ?? "").map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") ? $0 : "-" })
+    }
+
+    private static func workload(_ arguments: Arguments) throws(CommandFailure) -> Workload {
+        if let line = arguments.value("command") { return .command(line, user: nil, directory: nil) }
+        if let image = arguments.value("image") { return .image(image, name: "", options: nil) }
+        if let name = arguments.value("container") { return .container(name) }
+        return .unit(try unit(named: arguments.words[0]))
+    }
+
+    private static func unit(named name: String) throws(CommandFailure) -> String {
+        let unit = AgentReference(.systemd, name).unitName
+        guard Workload.unit(unit).agent.isWellFormed, !unit.contains(" ") else {
+            throw .usage("protect: \"\(name)\" is not the name of a unit", advice: "For a command line, use --command.")
+        }
+        if isSystemUnit(unit) { throw .usage("protect: \(unit) is part of the system, and must run on every node") }
+        if unit.hasSuffix("@.service") {
+            throw .usage("protect: \(unit) is a template; add an instance name after the @")
+        }
+        switch unit.split(separator: ".").last {
+        case "service": return unit
+        case "timer", "path":
+            throw .usage(
+                "protect: the job of \(unit) would continue when the unit moves, and could then run on two nodes",
+                advice: "Leave the unit enabled on every node, and let its job take a lock. See: crm help lock")
+        case "socket":
+            throw .usage(
+                "protect: moving \(unit) would leave its service running",
+                advice: "Disable the socket, and protect the service.")
+        default:
+            throw .usage(
+                "protect: \(unit) is not a service", advice: "For a file system, see: crm script show filesystem")
+        }
+    }
+
+    // MARK: - Options
+
+    private func paths(_ option: String) throws(CommandFailure) -> [String]? {
+        if let path = values(option)?.first(where: {
+            !$0.hasPrefix("/") || $0.allSatisfy { $0 == "/" } || $0.contains(where: \.isWhitespace)
+        }) {
+            throw .usage("protect: --\(option) needs an absolute path below /, without spaces, not \"\(path)\"")
+        }
+        return values(option)?.map(normalizedPath).uniqued
+    }
+
+    private mutating func readAddresses() throws(CommandFailure) {
+        let old = wanted.addresses
+        let others = catalog.primitives.compactMap { Application.Address($0, catalog.reader) }
+        if values("address") != nil { wanted.addresses = [] }
+        for text in values("address") ?? [] {
+            let parts = text.split(separator: "/", maxSplits: 1).map(String.init)
+            let prefix = parts.dropFirst().first
+            guard
+                let ip = try? VirtualAddress(parameters: ["ip": parts.first ?? "", "cidr_netmask": prefix ?? ""])
+                    .address
+            else { throw .usage("protect: \"\(text)\" is not an IP address, such as 10.0.0.10 or 10.0.0.10/24") }
+            func isMeant(_ address: Application.Address) -> Bool { canonicalAddress(address.ip) == ip }
+            if wanted.addresses.contains(where: isMeant) { continue }
+            var address =
+                (old + others).first(where: isMeant) ?? .init(ip: ip, interface: old.first { !$0.isShared }?.interface)
+            if address.id != nil, !old.contains(where: isMeant) { address.isShared = true }
+            if address.isShared, let prefix, prefix != address.prefix {
+                throw .usage("protect: \(ip) belongs to the resource \(address.id ?? ""), so leave out /\(prefix)")
+            }
+            address.prefix = prefix ?? address.prefix
+            wanted.addresses.append(address)
+        }
+        for (index, address) in wanted.addresses.enumerated() where !address.isShared {
+            wanted.addresses[index].interface = arguments.setting("interface", or: address.interface)
+        }
+    }
+
+    private mutating func readCheck() throws(CommandFailure) {
+        guard arguments.all("check").count <= 1 else { throw .usage("protect: a resource has only one health check") }
+        wanted.check = arguments.setting("check", or: wanted.check)
+        wanted.startup = wanted.check == nil ? nil : arguments.setting("startup", or: wanted.startup)
+        let interval = arguments.setting("interval", or: wanted.interval) ?? (wanted.check == nil ? "10s" : "5s")
+        guard Duration(timeText: interval).map({ $0 > .zero }) == true else {
+            throw .usage("protect: invalid value \"\(interval)\" for --interval, expected a time such as 5s")
+        }
+        wanted.interval = interval
+        guard var check = wanted.check else { return }
+        let word = check.prefix { $0 != " " }
+        if !word.contains("/"), let path = findProgram(String(word)) { check = path + check.dropFirst(word.count) }
+        guard HealthCheck.Target(check) != nil else {
+            throw .usage("protect: invalid value \"\(check)\" for --check, expected \(HealthCheck.Target.forms)")
+        }
+        wanted.check = check
+        if wanted.isOnAllNodes, let address = wanted.addresses.first(where: wanted.isChecked) {
+            throw .usage(
+                "protect: each node must check its own instance, but \(address.ip) is on only one",
+                advice: "Use localhost in --check.")
+        }
+        let kept = wanted.addresses.map(\.ip)
+        if let address = existing?.addresses.first(where: { !kept.contains($0.ip) && wanted.isChecked(at: $0) }) {
+            throw .usage(
+                "protect: the health check uses \(address.ip), which \(wanted.id) would no longer have",
+                advice: "Change it too, with --check.")
+        }
+    }
+
+    private mutating func readNeeds() throws(CommandFailure) {
+        guard let names = values("needs") else { return }
+        wanted.needs = []
+        for name in names {
+            let id =
+                catalog.primitives(in: name).isEmpty
+                ? catalog.resource(ofUnit: AgentReference(.systemd, name).unitName) : name
+            guard let id, catalog.primitive(id)?.element["class"] != "stonith" else {
+                throw .noSuchObject(
+                    "--needs: the cluster has no service or file system called \"\(name)\"",
+                    advice: suggestion(for: name, among: catalog.primitives.map(\.id))
+                        ?? "Protect or configure it first.")
+            }
+            wanted.add(need: id, in: catalog)
+        }
+    }
+}
+
+extension Application {
+    /// Returns whether the health check names an address.
+    func isChecked(at address: Address) -> Bool {
+        (check ?? "").split { !$0.isHexDigit && $0 != "." && !($0 == ":" && address.ip.contains(":")) }
+            .contains(address.ip[...])
+    }
+
+    /// Constraints cannot refer to what is inside a clone, so the clone stands in for that.
+    mutating func add(need id: String, in catalog: ApplicationCatalog) {
+        needs = (needs + [catalog.primitives(in: id).contains(where: \.isCloned) ? catalog.outermost(id) : id]).uniqued
+    }
+}
+
+extension Arguments {
+    fileprivate func settings(_ option: String) -> [String]? { has(option) ? all(option).filter { $0 != "none" } : nil }
+
+    fileprivate func setting(_ option: String, or present: String?) -> String? {
+        has(option) ? settings(option)?.last : present
+    }
+}

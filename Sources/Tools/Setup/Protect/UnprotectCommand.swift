@@ -1,0 +1,226 @@
+internal import APIMessages
+internal import Agents
+internal import Applications
+internal import Basics
+internal import CIBReading
+package import CRMCommands
+internal import CRMSyntax
+package import CommandSession
+internal import Scheduler
+internal import ToolSupport
+internal import XMLTree
+
+/// `unprotect NAME`: undoes `protect`.
+package let unprotectCommand = Command(
+    "unprotect", "Remove a protected application from the cluster", usage: ["NAME"],
+    details: """
+        Stops the application and its addresses, and deletes their resources and constraints. A unit that was running is
+        then enabled and started in systemd on the same nodes, so it is down for the length of one restart. No data is
+        deleted. Other resources keep running, and so does an address that they use.
+        A PostgreSQL database is handed back to systemd on the node of its primary.
+        """, words: [.resource]
+) { session, arguments in
+    guard let name = arguments.word(0), arguments.words.count == 1 else {
+        throw CommandFailure.usage("unprotect: expected one name")
+    }
+    _ = try requireWorkingCluster(for: "removing an application", session)
+    if try !removeDatabase(name, session) { _ = try UnprotectProcedure(name, session).run() }
+}
+
+/// Takes an application out of the cluster, without disturbing what an administrator has tied to it.
+package struct UnprotectProcedure: SetupProcedure {
+    private let session: Session
+    private let id: String
+    private let workload: Workload?
+    /// The nodes on which it is running.
+    private let nodes: [String]
+    /// The cluster's file systems that it follows. systemd must not start it, because they may move away.
+    private let storage: [String]
+    private let lastNode: String?
+    private let needs: [String]
+
+    /// Checks that the application can be removed, without changing anything. `name` is its ID or its unit.
+    package init(_ name: String, _ session: Session) throws {
+        _ = try requireWorkingCluster(for: "removing an application", session)
+        let (draft, status, program) = (try session.currentDraft(), try session.status(), session.programName)
+        let catalog = draft.catalog
+        let id =
+            draft.resource(name) == nil
+            ? catalog.resource(ofUnit: AgentReference(.systemd, name).unitName) ?? name : name
+        _ = try draft.requireResource(id)
+        // `script run` creates such a group for other agents.
+        guard catalog.application(id) != nil || catalog.primitive(id) != nil && draft.resource("g-\(id)") != nil else {
+            let owner = catalog.applications.first {
+                [catalog.group(of: $0.id), catalog.outermost($0.id)].contains(catalog.outermost(id))
+            }
+            throw CommandFailure.usage(
+                "\(id) is not an application that protect has added",
+                advice: owner.map { "To remove its application, run: \(program) unprotect \($0.id)" }
+                    ?? "To delete a stopped resource, run: \(program) configure delete \(id)")
+        }
+        if status.resources(named: id).contains(where: { $0.any { !$0.isManaged } }) {
+            throw CommandFailure(
+                .unavailable, "\(id) is unmanaged, so the cluster cannot stop it",
+                advice: "First run: \(program) resource manage \(id)")
+        }
+        if let other = catalog.applications.first(where: {
+            $0.needs.contains(where: [id, catalog.outermost(id)].contains)
+        }) {
+            throw CommandFailure(
+                .failure, "\(other.id) needs \(id)",
+                advice:
+                    "First run \"\(program) unprotect \(other.id)\", or change what it needs with \"\(program) protect \(other.id) --needs\"."
+            )
+        }
+        (self.session, self.id, workload, lastNode) = (
+            session, id, catalog.application(id)?.workload, catalog.lastNode(of: id)
+        )
+        needs = catalog.application(id)?.needs.filter { catalog.primitive($0)?.known.isAddress != true } ?? []
+        nodes = status.places(of: id).map(\.node).uniqued.sorted()
+        storage = catalog.companions(of: id).flatMap(catalog.primitives).filter { $0.element["type"] == "Filesystem" }
+            .map(\.id)
+    }
+
+    /// The unit that systemd takes over.
+    private var unit: String? { storage.isEmpty && !nodes.isEmpty ? workload?.unit : nil }
+
+    package func plan() throws -> SetupPlan {
+        var draft = try session.currentDraft()
+        let ids = try draft.detachApplication(id)
+        for resource in ids { _ = try draft.delete(resource) }
+        var steps = ["Stop \(list(ids, last: "and"))."]
+        if let unit {
+            steps.append("Enable and start \(unit) in systemd on \(list(nodes, last: "and")).")
+        } else {
+            steps.append(
+                "Leave \(id) stopped\(storage.isEmpty ? "" : ", because the cluster may move \(list(storage, last: "and")) away from it")."
+            )
+        }
+        return SetupPlan(checked: [], steps: steps, draft: draft)
+    }
+
+    package func run() throws -> String {
+        if !storage.isEmpty, !nodes.isEmpty, !session.console.isTerminal, !session.options.forces {
+            throw CommandFailure(
+                .unsafe,
+                "\(id) would stay stopped, because its data is on \(list(storage, last: "and")), which the cluster may move",
+                advice: "Nothing was changed. To agree to that, add --force.")
+        }
+        if session.asksForConfirmation { try plan().show(on: session.console) }
+        try confirm(session, "")
+        var dependents: [String: [String]] = [:]
+        for node in nodes {
+            let answer = try unit.map { try session.connection().ask(node, NodeTask(.unit, ["dependents", $0])) }
+            dependents[node] = answer?.split(separator: " ").map(String.init)
+        }
+        session.facilities.interruptions.hold()
+        defer { session.facilities.interruptions.release() }
+        let ids = try stopAndDelete()
+        session.console.note("stopped and deleted \(list(ids, last: "and"))")
+        if let unit {
+            if ids.count > 1 {
+                session.console.warning(
+                    "the virtual address is gone. If \(unit) listens only on it, assign it to the node, and restart the unit"
+                )
+            }
+            for need in needs {
+                session.console.warning(
+                    "\(unit) no longer follows \(need), which the cluster may still move. If it cannot do without it, unprotect that too"
+                )
+            }
+            for node in nodes { try handBack(unit, with: dependents[node] ?? [], on: node) }
+        } else {
+            adviseOnStarting()
+        }
+        return "\(id) is no longer protected."
+    }
+
+    private func stopAndDelete() throws -> [String] {
+        var ids: [String] = []
+        session.options.waitLimit = max(session.options.waitLimit, 600)
+        try session.edit(checks: false) { draft throws(CommandFailure) in ids = try draft.detachApplication(id) }
+        let advice = "Nothing was deleted. To find out why, run: \(session.programName) status"
+        try stopForRemoval(ids, wereRunning: !nodes.isEmpty, session) { try session.waitUntilIdle(advice: advice) }
+        session.invalidateCachedCIB()
+        for resource in ids {
+            guard let place = try session.status().places(of: resource).first else { continue }
+            throw CommandFailure(.failure, "\(resource) did not stop on \(place.node)", advice: advice)
+        }
+        try session.edit(checks: false) { draft throws(CommandFailure) in
+            for resource in ids { _ = try draft.delete(resource) }
+        }
+        return ids
+    }
+
+    /// - Parameter dependents: The services that systemd has stopped together with the unit.
+    private func handBack(_ unit: String, with dependents: [String], on node: String) throws {
+        let catalog = try session.currentDraft().catalog
+        for each in [unit] + dependents.filter({ catalog.resource(ofUnit: $0) == nil }) {
+            do throws(CommandFailure) {
+                _ = try session.connection().ask(node, NodeTask(.unit, [each == unit ? "enable-now" : "start", each]))
+            } catch {
+                throw CommandFailure(
+                    .failure, "systemd did not start or enable \(each) on \(node): \(error.message)",
+                    advice: "To see why, run there: systemctl status \(each)")
+            }
+            session.console.note("\(each == unit ? "enabled and started" : "restarted") \(each) in systemd on \(node)")
+        }
+    }
+
+    private func adviseOnStarting() {
+        let place = (nodes.first ?? lastNode).map { "\($0), where it ran last" } ?? "one node"
+        let condition =
+            storage.isEmpty ? "" : "take \(list(storage, last: "and")) out of the cluster, mount the data, and "
+        let step =
+            switch workload {
+            case .unit(let unit): "run on \(place): systemctl enable --now \(unit)"
+            case .container(let name), .image(_, let name, _): "run on \(place): podman start \(name)"
+            default: "start it yourself on \(place)"
+            }
+        session.console.warning("\(id) is stopped, and nothing starts it. To use it again, \(condition)\(step)")
+    }
+}
+
+extension ConfigurationDraft {
+    /// Arranges for nothing else to stop together with an application.
+    ///
+    /// - Returns: The IDs of the addresses that only the application uses, and its own.
+    mutating func detachApplication(_ id: String) throws(CommandFailure) -> [String] {
+        let (before, group) = (catalog, catalog.group(of: id))
+        let members = before.primitives(in: group).filter { $0.id != id }
+        if before.primitive(id)?.ancestors.count == 2 {
+            throw .usage("\(id) is in a cloned group", advice: "First take it out with: crm configure modgroup")
+        }
+        // In a group with other members, they may use the addresses too.
+        let isAlone = members.allSatisfy(\.known.isAddress)
+        var addresses = isAlone ? try handOver(members.map(\.id)) : []
+        let own = [id, outermost(id), group] + addresses
+        let shared = (configuration.child("constraints")?.children ?? []).filter { constraint in
+            let dependent = constraint["then"] ?? constraint["rsc"]
+            return !constraint.constrainedResources.allSatisfy(own.contains) && !(dependent.map(own.contains) ?? false)
+        }
+        if shared.flatMap(\.constrainedResources).contains(where: addresses.contains) { addresses = [] }
+        let catalog = catalog
+        let keepsGroup = catalog.primitives(in: group).contains { $0.id != id && !addresses.contains($0.id) }
+        let leaving = [id, outermost(id), group].uniqued.filter { !keepsGroup || $0 != group }
+        if let constraint = shared.first(where: {
+            $0.child("resource_set") != nil && $0.constrainedResources.contains(where: leaving.contains)
+        }) {
+            throw .usage(
+                "\(id) is in a resource set of the constraint \(constraint.id ?? "")",
+                advice: "First take it out with: crm configure edit \(constraint.id ?? "")")
+        }
+        for constraint in shared where constraint.constrainedResources.contains(where: leaving.contains) {
+            notes.append("deleted the constraint \(constraint.id ?? "")")
+            removeConstraints { $0 == constraint }
+        }
+        removeConstraints {
+            $0.id?.hasPrefix("\(id)-keeps-") == true || keepsGroup && leaving.contains($0["with-rsc"] ?? "")
+        }
+        if keepsGroup {
+            notes.append("\(group) stays, because other resources use it")
+            try move(id, to: nil)
+        }
+        return addresses + [id]
+    }
+}
