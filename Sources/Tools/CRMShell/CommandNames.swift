@@ -60,7 +60,7 @@ struct Abbreviations {
         let isExact = level.map { $0.command(word) != nil } ?? plainCommands.contains { $0.answers(to: word) }
         if isExact || level == nil && commandLevel(named: word) != nil { return [word] }
         let theirs = (crmshCommands[level?.name ?? ""] ?? []) + shellWords
-        let ours = level.map { $0.commands.filter { !$0.isHidden }.map(\.name) } ?? session.topLevelWords
+        let ours = level.map { $0.commands.filter { !$0.isHidden }.map(\.name) } ?? topLevelWords(session)
         let word = word.lowercased()
         if theirs.contains(word) || ours.contains(word) { return [word] }
         guard !word.isEmpty else { return [] }

@@ -25,11 +25,9 @@ package let plainCommands: [Command] =
         stopCommand, protectCommand, unprotectCommand,
     ] + hiddenNodeCommands
 
-extension Session {
-    /// The names of all levels and top-level commands.
-    var topLevelWords: [String] {
-        commandLevels.map(\.name) + plainCommands.filter { !$0.isHidden }.map(\.name) + hosted.map(\.name)
-    }
+/// The names of all levels and top-level commands.
+func topLevelWords(_ session: Session) -> [String] {
+    commandLevels.map(\.name) + plainCommands.filter { !$0.isHidden }.map(\.name) + session.hosted.map(\.name)
 }
 
 /// `stop-node`: shuts this node down cleanly.

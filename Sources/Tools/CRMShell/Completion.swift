@@ -60,14 +60,14 @@ func completions(_ words: [String], _ session: Session) -> [String] {
         if command?.name == helpCommand.name {
             candidates =
                 before.count == 1
-                ? session.topLevelWords : commandLevels.first { $0.answers(to: before[1]) }?.commands.map(\.name) ?? []
+                ? topLevelWords(session) : commandLevels.first { $0.answers(to: before[1]) }?.commands.map(\.name) ?? []
         } else if let program = session.hosted.first(where: { $0.name == first }) {
             candidates = prefix.hasPrefix("-") ? program.options.flatMap(\.completions) : []
         } else {
             candidates = command.map { offers(of: $0, after: before.dropFirst(1), prefix, session) } ?? []
         }
     } else {
-        candidates = prefix.hasPrefix("-") ? globalOptions.map { "--" + $0.long } : session.topLevelWords
+        candidates = prefix.hasPrefix("-") ? globalOptions.map { "--" + $0.long } : topLevelWords(session)
     }
     // `--delete` takes names without values.
     let isDeleted = words.dropLast().contains("--delete")
@@ -97,9 +97,9 @@ private func offers(
     case .choice(let choices): return choices
     case .statement: return statementCompletions(command.name, Array(words), prefix, session)
     case .copy: return session.shadows.names
-    case .resource: return (try? session.currentDraft().resourceIDs) ?? []
-    case .node: return (try? session.currentDraft().allNodeNames) ?? []
-    case .object: return (try? orderedObjects(of: session.currentDraft().configuration).map(\.id)) ?? []
+    case .resource: return (try? session.editor.draft().resourceIDs) ?? []
+    case .node: return (try? session.editor.draft().allNodeNames) ?? []
+    case .object: return (try? orderedObjects(of: session.editor.draft().configuration).map(\.id)) ?? []
     case .agent:
         let agents = session.agents.catalog.agents
         return agents.filter { $0.standard == .ocf || $0.standard == .stonith }.flatMap {

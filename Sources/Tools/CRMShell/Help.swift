@@ -40,7 +40,7 @@ func helpText(_ words: [String], _ session: Session) throws(CommandFailure) -> S
             return help(for: command, subject: level.name + " " + command.name, session)
         }
     }
-    throw .usage("no help is available for \"\(first)\"", advice: suggestion(for: first, among: session.topLevelWords))
+    throw .usage("no help is available for \"\(first)\"", advice: suggestion(for: first, among: topLevelWords(session)))
 }
 
 func overview(_ session: Session) -> String {
@@ -95,7 +95,7 @@ func help(for command: Command, subject: String, _ session: Session) -> String {
 extension Command {
     /// Returns the detailed help, with the program name prepended to each example.
     func details(as session: Session) -> String {
-        let words = session.topLevelWords
+        let words = topLevelWords(session)
         return details.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             let example = line.dropFirst(2)
             guard line.hasPrefix("  "), words.contains(String(example.prefix { $0 != " " })) else {

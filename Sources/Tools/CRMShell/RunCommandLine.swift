@@ -139,7 +139,7 @@ func runWords(_ words: [String], _ session: Session) throws {
         throw CommandFailure.usage(
             "unknown command \"\(first)\"",
             advice: homes.isEmpty
-                ? suggestion(for: first, among: session.topLevelWords)
+                ? suggestion(for: first, among: topLevelWords(session))
                     ?? "To list the commands, run: \(session.programName) help"
                 : "Did you mean \(list(homes.map { "\"\($0)\"" }, last: "or"))?")
     }
@@ -196,17 +196,16 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
             "\(subject): unexpected argument \"\(word)\"", advice: "Usage: " + forms.joined(separator: ", or "))
     }
     let before = session.options
-    session.invalidateCachedCIB()
-    session.printedMessages = []
+    session.editor.invalidateCachedCIB()
+    session.console.forgetMessages()
     defer { session.options = before }
     // A command that runs another program has its own --wait and --timeout, which are those of flock(1). A command's own
     // --file is not a CIB.
     let own = command.options.map(\.long).filter { command.programPosition != nil || $0 == "file" }
     try session.options.apply(Arguments(words: [], values: arguments.values.filter { !own.contains($0.option) }))
     try command.run(session, arguments)
-    if session.options.confirmTimeout != nil, !session.hasUnconfirmedChange, !session.isShell {
-        session.once(
-            "--confirm-within had no effect: the command made no change that can be rolled back",
-            session.console.warning)
+    if session.options.confirmTimeout != nil, !session.editor.hasUnconfirmedChange, !session.isShell {
+        session.console.warnOnce(
+            "--confirm-within had no effect: the command made no change that can be rolled back")
     }
 }

@@ -63,7 +63,7 @@ extension CommandFailure {
     /// Returns this error prefixed with `place`, its location in a script. If there are uncommitted changes, the advice
     /// adds that they were discarded.
     fileprivate func inScript(_ place: String, _ session: Session) -> CommandFailure {
-        let isLost = session.draft?.isChanged == true
+        let isLost = session.editor.hasPendingChanges
         let loss = isLost ? "Earlier uncommitted changes were discarded." : nil
         let words = [advice, loss].compactMap { $0 }
         return CommandFailure(
@@ -94,7 +94,7 @@ struct Shell {
         case .file(let path): place = path.split(separator: "/").last.map(String.init) ?? path
         case .shadow(let name): place = name
         }
-        let changed = session.draft?.isChanged == true ? "*" : ""
+        let changed = session.editor.hasPendingChanges ? "*" : ""
         return "\(session.programName)(\(place)\(changed))\(level?.name ?? "")# "
     }
 
@@ -135,7 +135,7 @@ struct Shell {
             try leave()
             enter(words.count > 1 ? commandLevel(named: Abbreviations(session).expanded(words[1])) : nil)
         case "ls":
-            let names = level.map { $0.commands.map(\.name) } ?? session.topLevelWords
+            let names = level.map { $0.commands.map(\.name) } ?? topLevelWords(session)
             printColumns(names + ["help", "up", "quit"], session.console)
         case "help" where level != nil && words.count > 1:
             if let level, level.command(words[1]) != nil {
@@ -151,7 +151,7 @@ struct Shell {
 
     /// Expands an abbreviation. The commands of the current level come before those of the top level.
     private func expanded(_ word: String) -> String {
-        if word == "crm" || word == "clear" || session.topLevelWords.contains(word) { return word }
+        if word == "crm" || word == "clear" || topLevelWords(session).contains(word) { return word }
         return Abbreviations(session).expanded(
             word, in: Abbreviations(session).commands(matching: word, in: level).isEmpty ? nil : level)
     }
@@ -178,35 +178,35 @@ struct Shell {
                 enter(path.first)
                 levels = path
             }
-        } else if let level, first != "options", !session.topLevelWords.contains(first) {
+        } else if let level, first != "options", !topLevelWords(session).contains(first) {
             try CRMShell.run(words[...], in: level, session)
         } else if session.console.isTerminal, session.place == .cluster, runsUntilInterrupted(words) {
             runUntilInterrupted(words, session)
         } else {
             // A command from another level takes effect immediately, outside the batch.
-            let wasBatch = session.isBatch
-            session.isBatch = false
-            defer { session.isBatch = wasBatch }
+            let wasBatch = session.editor.isBatch
+            session.editor.isBatch = false
+            defer { session.editor.isBatch = wasBatch }
             try runWords(words, session)
         }
     }
 
     private mutating func enter(_ level: CommandLevel?) {
         levels = level.map { [$0] } ?? []
-        session.isBatch = level?.name == configureLevel.name
+        session.editor.isBatch = level?.name == configureLevel.name
     }
 
     /// Leaves the current level. As in crmsh, a script's pending changes are committed, and a user is asked.
     private mutating func leave() throws {
-        if let draft = session.draft, draft.isChanged {
+        if let draft = session.editor.pending, draft.isChanged {
             let mustAsk = isInteractive || session.console.declines
             if !mustAsk || session.console.confirms("There are uncommitted changes. Commit them?") {
-                try session.commit(draft, consequences: .confirm)
+                try session.editor.commit(draft, consequences: .confirm)
             } else {
                 session.console.note("the changes were discarded")
             }
         }
-        session.draft = nil
+        session.editor.discardPending()
     }
 
     /// Handles the end of the input.

@@ -10,7 +10,7 @@ internal import XMLTree
 /// Has each member deliver a test message to each recipient, with the code and the account of a real delivery.
 func testNotifications(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "testing notifications")
-    let (draft, connection, program) = (try session.currentDraft(), try session.connection(), session.programName)
+    let (draft, connection, program) = (try session.editor.draft(), try session.connection(), session.programName)
     let alerts = try arguments.word(0).map { [try draft.reader.requireNotification($0, programName: program)] }
     let recipients = (alerts ?? draft.reader.notifications).flatMap(draft.reader.noticeRecipients)
     guard !recipients.isEmpty else {

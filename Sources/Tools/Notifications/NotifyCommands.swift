@@ -83,7 +83,7 @@ private func addNotification(_ session: Session, _ arguments: Arguments) throws 
     for name in ["server", "from", "ca-file"] { parameters[name] = arguments.value(name) }
     parameters["user"] = arguments.value("login")
     if arguments.has("login") { parameters["password"] = Secret.placeholder }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let id = arguments.value("id") ?? unusedID(addresses.first?.hasPrefix("mailto:") == true, in: draft)
     let recipients = (addresses.isEmpty ? [Secret.placeholder] : addresses).map {
         NoticeRecipient(alert: id, address: $0, parameters: parameters)
@@ -101,7 +101,7 @@ private func addNotification(_ session: Session, _ arguments: Arguments) throws 
     var trial = draft
     try change(&trial)
     for name in trial.reader.secrets(of: id) { try store(name, of: id, session) }
-    try session.edit(change)
+    try session.editor.edit(change)
     try deleteSecrets(
         draft.reader.secrets(of: id).filter { !trial.reader.secrets(of: id).contains($0) }, of: id, session)
     session.console.note(
@@ -136,7 +136,7 @@ private func check(_ recipient: NoticeRecipient, in draft: ConfigurationDraft, _
 
 private func store(_ name: NotificationSecret, of id: String, _ session: Session) throws(CommandFailure) {
     try session.requireCluster(for: "storing a secret")
-    try session.refuseConfirmWithin(of: "changes to secrets")
+    try session.options.refuseConfirmWithin(of: "changes to secrets")
     let value = session.console.readSecret(prompt: name == .url ? "URL: " : "Password: ") ?? ""
     guard !value.isEmpty else { throw .usage("notify add: the \(name.rawValue) cannot be empty") }
     let webhook = NoticeRecipient(alert: id, address: value, parameters: [:])
@@ -148,14 +148,16 @@ private func store(_ name: NotificationSecret, of id: String, _ session: Session
 
 private func deleteSecrets(_ names: [NotificationSecret], of id: String, _ session: Session) throws(CommandFailure) {
     // A change that may still be discarded or rolled back would need them again.
-    guard !session.isBatch, session.options.confirmTimeout == nil, try session.connection().isLive else { return }
+    guard !session.editor.isBatch, session.options.confirmTimeout == nil, try session.connection().isLive else {
+        return
+    }
     for name in names {
         try session.connection().perform(.setSecret(resource: id, parameter: name.rawValue, value: nil))
     }
 }
 
 private func listNotifications(_ session: Session, _ arguments: Arguments) throws {
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     if draft.reader.notifications.isEmpty {
         return session.console.print("No notifications. To add one, run: \(session.programName) notify add URL")
     }
@@ -176,8 +178,8 @@ private func removeNotification(_ session: Session, _ arguments: Arguments) thro
     guard let id = arguments.word(0), arguments.words.count == 1 else {
         throw CommandFailure.usage("notify remove: expected ID")
     }
-    let secrets = try session.currentDraft().reader.secrets(of: id)
-    try session.edit { draft throws(CommandFailure) in
+    let secrets = try session.editor.draft().reader.secrets(of: id)
+    try session.editor.edit { draft throws(CommandFailure) in
         _ = try draft.reader.requireNotification(id, programName: session.programName)
         _ = try draft.delete(id)
     }

@@ -41,9 +41,9 @@ let attrdUpdaterProgram = Command(
         CommandOption("version", "$", "Show the version"),
     ] + outputFormatOptions
 ) { session, arguments in
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     try updateAttribute(session, arguments, &output)
-    try session.show(&output, arguments)
+    try ToolPrinter(session).show(&output, arguments)
 }
 
 private let lifetimes = ["reboot", "status", "forever", "nodes"]
@@ -56,8 +56,8 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
         command == "delete"
         ? nil : arguments.value("update") ?? arguments.value("value") ?? arguments.value("update-both")
     if command == "refresh" {
-        let node = try session.localNodeName()
-        for name in try session.knownAttributes().map(\.name).uniqued {
+        let node = try session.nodes.localName()
+        for name in try session.nodes.knownAttributes().map(\.name).uniqued {
             var change = NodeAttributeChange(node: node, name: name, value: nil, lifetime: .reboot)
             change.part = .refresh
             try session.connection().perform(.setAttribute(change))
@@ -68,7 +68,7 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
         guard let pattern = PatternExpression(text) else {
             throw CommandFailure.usage("\"\(text)\" is not a valid regular expression")
         }
-        for name in try session.knownAttributes().map(\.name).uniqued where pattern.captures(in: name) != nil {
+        for name in try session.nodes.knownAttributes().map(\.name).uniqued where pattern.captures(in: name) != nil {
             var one = Arguments(words: [])
             for (option, value) in arguments.values where option != "pattern" { one.set(option, value) }
             one.set("name", name)
@@ -97,24 +97,26 @@ private func updateAttribute(_ session: Session, _ arguments: Arguments, _ outpu
     let isQuery = command == "query"
     if isQuery || update == nil && !arguments.has("delete") {
         if arguments.has("update-delay"), !isQuery {
-            let node = try session.attributeTarget(arguments.value("node"))
+            let node = try session.nodes.attributeTarget(arguments.value("node"))
             return try session.connection().perform(.setAttribute(try change(of: name, on: node, arguments, .delay)))
         }
         // The default is the agent's own node when called by an agent, and all nodes otherwise.
         let isForOneNode = arguments.has("node") || session.environment["OCF_RESKEY_CRM_meta_on_node"] != nil
-        let node = isForOneNode ? try session.attributeTarget(arguments.value("node")) : nil
+        let node = isForOneNode ? try session.nodes.attributeTarget(arguments.value("node")) : nil
         return try showAttribute(name, session, node: arguments.has("all") ? nil : node, &output)
     }
-    let asked = try session.attributeTarget(arguments.value("node"))
+    let asked = try session.nodes.attributeTarget(arguments.value("node"))
     var change = try change(of: name, on: asked, arguments, arguments.has("update-both") ? .both : .value)
-    do throws(CommandFailure) { change.node = try session.nodeElement(asked).name } catch {
+    do throws(CommandFailure) { change.node = try session.nodes.element(asked).name } catch {
         guard error.code == .noSuchObject else { throw error }
         // The node may join later.
         change.allowsUnknownNode = true
     }
     // Skip an attribute that is already deleted. Deleting an unknown one creates an empty entry for it.
     if update == nil,
-        try session.knownAttributes().contains(where: { $0.isRemoved && $0.name == name && $0.node == change.node })
+        try session.nodes.knownAttributes().contains(where: {
+            $0.isRemoved && $0.name == name && $0.node == change.node
+        })
     {
         return
     }
@@ -141,7 +143,7 @@ private func change(
 private func showAttribute(
     _ name: String, _ session: Session, node: String?, _ output: inout ToolOutput
 ) throws(CommandFailure) {
-    let known = try session.knownAttributes().filter { $0.name == name }
+    let known = try session.nodes.knownAttributes().filter { $0.name == name }
     guard !known.isEmpty else {
         throw CommandFailure(.configuration, "Could not query value of \(name): attribute does not exist")
     }

@@ -25,7 +25,7 @@ let crmAdminProgram = Command(
         CommandOption("quiet", "q", "Print only the requested value"),
     ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     let isQuiet = arguments.has("quiet")
     if let node = arguments.value("status") {
         let state = try controllerState(of: node, session)
@@ -50,7 +50,7 @@ let crmAdminProgram = Command(
     } else {
         throw CommandFailure.usage("Must specify a command option")
     }
-    try session.show(&output, arguments)
+    try ToolPrinter(session).show(&output, arguments)
 }
 
 /// Returns the controller's state as a Pacemaker state name, such as `S_IDLE`.
@@ -79,8 +79,8 @@ private func listNodes(
     guard types.allSatisfy(known.contains) else {
         throw .usage("invalid node type \"\(text)\", expected all, or any of cluster, guest and remote")
     }
-    let draft = try session.currentDraft()
-    let nodes = try session.status().nodes.compactMap { node -> (type: String, name: String, id: String)? in
+    let draft = try session.editor.draft()
+    let nodes = try session.cluster.status().nodes.compactMap { node -> (type: String, name: String, id: String)? in
         switch node.kind {
         case .member: ("cluster", node.name, node.id)
         case .remote: ("remote", node.name, node.id)

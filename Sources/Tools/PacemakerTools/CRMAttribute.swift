@@ -49,11 +49,11 @@ let crmAttributeProgram = Command(
         CommandOption("all", "a", "Ignored: --list-options always shows all options"),
     ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     if try !OptionList.answer(OptionList.ofAttributes, arguments, &output) {
         try runAttributeProgram(session, AttributeRequest(arguments, session), &output)
     }
-    try session.show(&output, arguments)
+    try ToolPrinter(session).show(&output, arguments)
 }
 
 /// `crm_master`: the legacy name for `crm_attribute --promotion`.
@@ -163,9 +163,9 @@ struct AttributeRequest {
         guard isNodes || arguments.has("utilization") || isTransient || node != nil || lifetime != nil else {
             return .section(.clusterOptions)
         }
-        let name = try session.attributeTarget(node)
+        let name = try session.nodes.attributeTarget(node)
         if isTransient, lifetime != "forever", !isNodes {
-            return .transient(node == nil ? name : try session.nodeElement(name).name)
+            return .transient(node == nil ? name : try session.nodes.element(name).name)
         }
         return .node(name, setName: arguments.has("utilization") ? "utilization" : "instance_attributes")
     }
@@ -243,9 +243,9 @@ private func values(_ session: Session, _ request: AttributeRequest) throws(Comm
         let element = try session.connection().query(xpath: "/cib/configuration/\(section.rawValue)").first
         all = options(in: element, request)
     case .tickets: all = options(in: try session.connection().query(xpath: "/cib/status/tickets").first, request)
-    case .node(let name, let setName): all = try session.nodeElement(name).values(in: setName)
+    case .node(let name, let setName): all = try session.nodes.element(name).values(in: setName)
     case .transient(let node):
-        all = try session.transientAttributes(node: node).filter { $0.isUtilization == request.isUtilization }
+        all = try session.nodes.transientAttributes(node: node).filter { $0.isUtilization == request.isUtilization }
             .map { NameValue(name: $0.name, value: $0.value, id: $0.id) }
     }
     if let text = request.pattern {
@@ -297,13 +297,13 @@ private func change(
         _ = try session.connection().change([edit], expecting: nil)
     case .node(let node, let setName):
         if increment == nil, let value, try updateExistingPermanentAttribute(name, value, session, request) { return }
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             let present = try only(draft.requireNode(node).values(in: setName).filter { request.means($0, name) })
             let value = increment?.applied(to: present?.value) ?? value
             try draft.setValue(name, value, in: setName, ofNode: node, setID: request.set, pairID: request.id)
         }
     case .section(let section):
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             let present = try only(
                 options(in: draft.configuration.child(section.rawValue), request).filter { request.means($0, name) })
             let holder = request.set ?? present?.set
@@ -325,7 +325,7 @@ private func change(
 private func updateExistingPermanentAttribute(
     _ name: String, _ value: String, _ session: Session, _ request: AttributeRequest
 ) throws(CommandFailure) -> Bool {
-    guard !session.isBatch, request.set == nil, try session.connection().isLive else { return false }
+    guard !session.editor.isBatch, request.set == nil, try session.connection().isLive else { return false }
     guard let existing = try only(values(session, request)), existing.name == name, let id = existing.id else {
         return false
     }
@@ -334,7 +334,8 @@ private func updateExistingPermanentAttribute(
         return true
     }
     do {
-        try session.changeWithRollback([.modify(XMLElement("nvpair", ["id": id, "value": value]))], expecting: nil)
+        try session.editor.changeWithRollback(
+            [.modify(XMLElement("nvpair", ["id": id, "value": value]))], expecting: nil)
         return true
     } catch {
         // The attribute has since been removed, or the value is not allowed. The full edit handles both cases.

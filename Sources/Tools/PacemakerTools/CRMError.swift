@@ -17,7 +17,7 @@ let crmErrorProgram = Command(
 ) { session, arguments in
     let kind: ErrorMeaning.Kind = arguments.has("exit") ? .exitStatus : arguments.has("rc") ? .returnCode : .legacy
     let showsNames = arguments.has("name")
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     func say(_ number: Int, _ line: String, _ meaning: ErrorMeaning) {
         output.item(
             line,
@@ -40,7 +40,7 @@ let crmErrorProgram = Command(
             say(number, (showsNames ? meaning.name + " - " : "") + meaning.description, meaning)
         }
     }
-    try session.show(&output, arguments)
+    try ToolPrinter(session).show(&output, arguments)
 }
 
 /// Returns the number at the start of a word, or `Int32.min` if there is none.

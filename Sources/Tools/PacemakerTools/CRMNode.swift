@@ -21,16 +21,16 @@ let crmNodeProgram = Command(
         CommandOption("corosync", "C", "Ignored (accepted for compatibility)"),
     ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     let questions = ["name", "cluster-id", "list", "partition", "quorum", "name-for-id", "remove"]
     // If several queries are given, the last one wins. Agents run `crm_node -l -p` to get the member names.
     let question = arguments.values.last { questions.contains($0.option) }
     let subject = question?.value ?? ""
     switch question?.option {
     case "name-for-id":
-        guard let node = try session.status().nodes.first(where: { $0.id == subject }) else {
+        guard let node = try session.cluster.status().nodes.first(where: { $0.id == subject }) else {
             output.problem("Node is not known to cluster")
-            try session.show(&output, arguments, ending: .noHost)
+            try ToolPrinter(session).show(&output, arguments, ending: .noHost)
             throw ProgramExit(status: ExitCode.noHost.rawValue)
         }
         output.item(node.name, XMLElement("node-info", ["nodeid": numericID(node.id), "uname": node.name]))
@@ -43,7 +43,7 @@ let crmNodeProgram = Command(
             guard error.code == .noSuchObject else { throw error }
         }
     case "cluster-id":
-        let id = try session.nodeElement(session.localNodeName()).id
+        let id = try session.nodes.element(session.nodes.localName()).id
         output.item(id, XMLElement("node-info", ["nodeid": numericID(id)]))
     case "list":
         output.begin(nil, XMLElement("nodes"))
@@ -58,16 +58,16 @@ let crmNodeProgram = Command(
         let hasQuorum = try isQuorate(session)
         output.item(hasQuorum ? "1" : "0", XMLElement("cluster-info", ["quorum": String(hasQuorum)]))
     case "name":
-        let name = try session.localNodeName()
+        let name = try session.nodes.localName()
         output.item(name)
         // Only XML output has the ID. An agent that asks for the name needs no connection to the daemon.
         guard output.form == .xml else { break }
-        output.add(XMLElement("node-info", ["nodeid": numericID(try session.nodeElement(name).id), "uname": name]))
+        output.add(XMLElement("node-info", ["nodeid": numericID(try session.nodes.element(name).id), "uname": name]))
     default:
         session.console.write(session.dispatcher.help(for: crmNodeProgram, in: session))
         throw ProgramExit(status: ExitCode.usage.rawValue)
     }
-    try session.show(&output, arguments)
+    try ToolPrinter(session).show(&output, arguments)
 }
 
 /// Returns a node ID for XML output, where it must be a number. Remote nodes have none, and get 0.
@@ -94,17 +94,17 @@ private func listNodes(_ session: Session) throws(CommandFailure) -> [ListedNode
             return ListedNode(id: node.id ?? "", name: name, isMember: members.contains(name))
         }
     }
-    return try session.status().nodes.map { ListedNode(id: $0.id, name: $0.name, isMember: $0.isActiveMember) }
+    return try session.cluster.status().nodes.map { ListedNode(id: $0.id, name: $0.name, isMember: $0.isActiveMember) }
 }
 
 private func members(_ session: Session) throws(CommandFailure) -> [String] {
     if let activity = try session.connection().activity() { return activity.members }
-    return try session.status().nodes.filter(\.isActiveMember).map(\.name)
+    return try session.cluster.status().nodes.filter(\.isActiveMember).map(\.name)
 }
 
 private func isQuorate(_ session: Session) throws(CommandFailure) -> Bool {
     if let activity = try session.connection().activity() { return activity.isQuorate }
-    return try session.status().summary.isQuorate
+    return try session.cluster.status().summary.isQuorate
 }
 
 extension NodeCondition {

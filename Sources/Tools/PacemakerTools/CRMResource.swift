@@ -72,14 +72,14 @@ private func runResourceProgram(_ session: Session, _ arguments: Arguments) thro
     try requireKnownNames(session, arguments)
     if try answerOperationQuery(session, arguments) { return }
     try forceOperationOfAgent(session, arguments)
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     if try !answerAgentQuery(session, arguments, &output),
         try !OptionList.answer(OptionList.ofResources, arguments, &output),
         try !handleResourcelessCommand(session, arguments, &output)
     {
         try runResourceCommand(session, arguments, &output)
     }
-    try session.show(&output, arguments)
+    try ToolPrinter(session).show(&output, arguments)
 }
 
 /// Rejects an unknown resource or node in Pacemaker's words, for the commands that share their code with the shell.
@@ -87,7 +87,7 @@ private func requireKnownNames(_ session: Session, _ arguments: Arguments) throw
     let (resource, node) = (arguments.value("resource"), arguments.value("node") ?? arguments.value("host-uname"))
     guard ["cleanup", "refresh", "move", "ban", "clear"].contains(where: arguments.has), resource != nil || node != nil
     else { return }
-    let status = try session.status()
+    let status = try session.cluster.status()
     if let resource, status.resources(named: resource).isEmpty { _ = try requireConfigured(resource, session) }
     if let node, !status.nodes.contains(where: { NodeName(node).matches($0.name) }) {
         throw .noSuchObject("Node '\(node)' not found")
@@ -99,12 +99,12 @@ private func handleResourcelessCommand(_ session: Session, _ arguments: Argument
     -> Bool
 {
     let resource = arguments.value("resource")
-    let node = session.nodeOption(arguments)
+    let node = session.nodes.option(arguments)
     let kinds = [("cleanup", HistoryKind.cleanup), ("refresh", .refresh)]
     if let (_, kind) = kinds.first(where: { arguments.has($0.0) }) {
         if let operation = arguments.value("operation"), kind == .cleanup {
             let interval = arguments.value("interval").flatMap { Duration(intervalText: $0) } ?? .zero
-            let hasFailed = try session.status().failures.contains { failure in
+            let hasFailed = try session.cluster.status().failures.contains { failure in
                 failure.name.task == operation && failure.name.interval == UInt32(clamping: interval.milliseconds)
                     && (resource.map { $0 == failure.name.resource } ?? true)
                     && (node.map { $0 == failure.node } ?? true)
@@ -112,22 +112,22 @@ private func handleResourcelessCommand(_ session: Session, _ arguments: Argument
             if !hasFailed { return true }
         }
         var report: [String] = []
-        try session.mutedForXML(arguments) {
+        try mutedForXML(arguments, session) {
             report = try clearHistory(kind, session, resource: resource, node: node, onlyThis: arguments.has("force"))
         }
         for line in report { output.remark(line) }
     } else if arguments.has("wait"), resource == nil {
-        try session.waitIfAsked()
+        try session.wait.ifAsked()
     } else if arguments.has("why") {
         if let resource { _ = try requireConfigured(resource, session) }
-        try reportReasons(session.status(), resource: resource, node: node, &output)
+        try reportReasons(session.cluster.status(), resource: resource, node: node, &output)
     } else if arguments.has("list-raw") {
-        let names = try session.status().instances.map(\.id)
+        let names = try session.cluster.status().instances.map(\.id)
         output.begin(nil, XMLElement("list", ["name": "resource names", "count": String(names.count)]))
         for name in names { output.item(name, XMLElement("item", ["name": "resource"], text: name)) }
         output.end()
     } else if arguments.has("clear"), arguments.has("expired"), resource == nil {
-        let constraints = try session.currentDraft().configuration.child("constraints")?.children("rsc_location") ?? []
+        let constraints = try session.editor.draft().configuration.child("constraints")?.children("rsc_location") ?? []
         let moved = constraints.filter { $0.id?.hasPrefix("cli-") == true }.compactMap { $0["rsc"] }.uniqued
         for resource in moved { try move("clear", resource, node, session, arguments, &output) }
     } else if arguments.has("list")
@@ -137,7 +137,7 @@ private func handleResourcelessCommand(_ session: Session, _ arguments: Argument
         var view = StatusView()
         (view.sections, view.showsInactive, view.showsResourceNodes) = (.resources, true, false)
         view.showsDescriptions = output.form == .xml
-        output.report(try session.status(), view, clock: .local)
+        output.report(try session.cluster.status(), view, clock: .local)
     } else {
         return false
     }
@@ -155,19 +155,17 @@ private func isFormatOption(_ option: String) -> Bool {
     outputFormatOptions.contains { $0.long == option } || commonToolOptions.contains { $0.long == option }
 }
 
-extension Session {
-    /// Runs a native command, suppressing its messages if the output format is XML.
-    fileprivate func mutedForXML(_ arguments: Arguments, _ work: () throws -> Void) rethrows {
-        console.isMuted = arguments.value("output-as") == "xml"
-        defer { console.isMuted = false }
-        try work()
-    }
+/// Runs a native command, suppressing its messages if the output format is XML.
+private func mutedForXML(_ arguments: Arguments, _ session: Session, _ work: () throws -> Void) rethrows {
+    session.console.isMuted = arguments.value("output-as") == "xml"
+    defer { session.console.isMuted = false }
+    try work()
 }
 
 /// Returns a configured resource, or throws Pacemaker's error for an unknown resource or a clone instance.
 private func requireConfigured(_ id: String, _ session: Session) throws(CommandFailure) -> XMLElement {
-    if let element = try session.currentDraft().resource(id), element.name != "template" { return element }
-    if !(try session.status().resources(named: id).isEmpty) {
+    if let element = try session.editor.draft().resource(id), element.name != "template" { return element }
+    if !(try session.cluster.status().resources(named: id).isEmpty) {
         throw CommandFailure(
             .invalidParameter,
             "Cannot operate on clone resource instance '\(id)'\nError performing operation: Invalid parameter")
@@ -179,15 +177,15 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
     guard let id = arguments.value("resource") else {
         throw CommandFailure.usage("Must supply a resource id with -r")
     }
-    if id.contains(":"), arguments.has("query-xml"), try !session.status().resources(named: id).isEmpty {
+    if id.contains(":"), arguments.has("query-xml"), try !session.cluster.status().resources(named: id).isEmpty {
         return try showDefinition(id, raw: nil, session, &output)
     }
     if arguments.has("locate") { return try locate(id, session, arguments, &output) }
     let element = try requireConfigured(id, session)
     try forceOperation(on: element, id: id, session, arguments)
-    let node = session.nodeOption(arguments)
+    let node = session.nodes.option(arguments)
     if arguments.has("constraints") || arguments.has("stack") {
-        let draft = try session.currentDraft()
+        let draft = try session.editor.draft()
         let isRecursive = arguments.has("stack") || arguments.has("recursive")
         // A member of a group or clone is placed with its parent, so report the parent's constraints.
         ResourceRelations(draft.configuration, isRecursive: isRecursive, at: session.facilities.now())
@@ -197,7 +195,7 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
         guard element.name == "primitive" else {
             throw CommandFailure(.unimplemented, "--digests requires a primitive, but \(id) is not one")
         }
-        let input = try session.schedulerInput(session.connection().document())
+        let input = try session.cluster.schedulerInput(session.connection().document())
         try ResourceDigests(of: id, on: node, in: input, overrides: arguments.words).report(&output)
     } else if arguments.has("fail") {
         guard let node else { throw CommandFailure.usage("Must supply a node name with -N") }
@@ -206,7 +204,7 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
         }
         try session.connection().perform(.reportFailure(resource: id, node: node))
     } else if arguments.has("restart") {
-        let status = try session.status()
+        let status = try session.cluster.status()
         let isThere = node.map { node in status.places(of: id).contains { $0.node == node } }
         guard isThere ?? status.resources(named: id).contains(where: \.isPartlyActive) else {
             let place = node.map { "on \($0)" } ?? "anywhere"
@@ -214,7 +212,7 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
                 .noSuchObject,
                 "\(id) is not running \(place) and so cannot be restarted")
         }
-        try session.mutedForXML(arguments) {
+        try mutedForXML(arguments, session) {
             if let node, ["clone", "master", "bundle"].contains(element.name) {
                 try restartInstance(of: id, on: node, session)
             } else {
@@ -230,7 +228,7 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
             throw CommandFailure(.noSuchObject, "You need to specify a resource type with -t")
         }
         let deletion = CIBOperation.delete(XMLElement(type, ["id": id]), in: .section(.resources))
-        try reportingConfigurationErrors { try session.store(deletion, warnsAboutIneffectiveSettings: false) }
+        try reportingConfigurationErrors { try session.editor.store(deletion, warnsAboutIneffectiveSettings: false) }
     } else {
         try runParameterCommand(of: element, id: id, session, arguments, &output)
     }
@@ -239,7 +237,7 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
 private func locate(
     _ id: String, _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
 ) throws(CommandFailure) {
-    let status = try session.status()
+    let status = try session.cluster.status()
     let places = status.places(of: id)
     if status.resources(named: id).isEmpty { _ = try requireConfigured(id, session) }
     output.begin(nil, XMLElement("nodes", ["resource": id]))
@@ -264,10 +262,10 @@ private func showDefinition(
     var view = StatusView()
     view.showsInactive = true
     output.begin(nil, XMLElement("resource_config"))
-    let resource = try session.status().resources(named: id).first
+    let resource = try session.cluster.status().resources(named: id).first
     if let resource { output.report(resource, view) }
     // Without a template there is nothing to expand, so show the definition as written.
-    let written = try session.currentDraft().resource(id).flatMap { $0["template"] == nil ? $0 : nil }
+    let written = try session.editor.draft().resource(id).flatMap { $0["template"] == nil ? $0 : nil }
     let expanded = resource?.definition
     let text = (raw ?? (expanded?["clone"] == nil ? written : nil) ?? expanded)?.withoutCommentsBefore.formatted() ?? ""
     output.verbatim("Resource XML:\n" + text)
@@ -282,7 +280,8 @@ private func move(
 ) throws {
     var same = Arguments(words: [id] + [node, arguments.value("lifetime")].compactMap(\.self))
     var isPromoted = arguments.has("promoted") || arguments.has("master")
-    if isPromoted, command == "move", try !session.status().resources(named: id).contains(where: \.isPromotable) {
+    if isPromoted, command == "move", try !session.cluster.status().resources(named: id).contains(where: \.isPromotable)
+    {
         output.problem("Ignoring --promoted option: \(id) is not promotable")
         isPromoted = false
     }
@@ -290,12 +289,12 @@ private func move(
     if arguments.has("expired") { same.set("expired", "") }
     if arguments.has("force") { if command == "clear" { same.set("force", "") } else { same.words.append("force") } }
     if command == "move", let node, !arguments.has("force") {
-        if try session.status().moveSources(of: id, isPromoted: isPromoted) == [node] {
+        if try session.cluster.status().moveSources(of: id, isPromoted: isPromoted) == [node] {
             throw CommandFailure(.exists, "Error performing operation: Requested item already exists")
         }
     }
     if command != "clear", node == nil {
-        let status = try session.status()
+        let status = try session.cluster.status()
         let count = status.places(of: id).map(\.node).uniqued.count
         // pcs reads the number of locations from this message.
         guard count == 1 || status.moveSources(of: id, isPromoted: isPromoted).count == 1 else {
@@ -304,8 +303,8 @@ private func move(
         }
     }
     let ids = { () throws(CommandFailure) in
-        session.invalidateCachedCIB()
-        return try session.currentDraft().configuration.child("constraints")?.children.compactMap(\.id) ?? []
+        session.editor.invalidateCachedCIB()
+        return try session.editor.draft().configuration.child("constraints")?.children.compactMap(\.id) ?? []
     }
     let before = try ids()
     session.console.isMuted = true
@@ -314,7 +313,7 @@ private func move(
     try commands[command]?(session, same)
     let after = try ids()
     if arguments.has("lifetime") {
-        let constraints = try session.currentDraft().configuration.child("constraints")?.children("rsc_location") ?? []
+        let constraints = try session.editor.draft().configuration.child("constraints")?.children("rsc_location") ?? []
         let end = constraints.last { $0["rsc"] == id && $0.id?.hasPrefix("cli-") == true }?
             .child("rule")?.child("date_expression")?["end"]
         if let end { output.remark("Migration will take effect until: \(end)") }

@@ -70,15 +70,15 @@ private func runShadowCommand(_ session: Session, _ arguments: Arguments) throws
         throw CommandFailure.usage("\(name) is not the active shadow CIB (\(active)); to proceed anyway, use --force")
     }
     switch command {
-    case "create": try session.makeShadow(name, replacing: isForced)
+    case "create": try ShadowTransfer(session).create(name, replacing: isForced)
     case "create-empty":
         var root = CIBDocument().root
         if let schema = arguments.value("validate-with") { root["validate-with"] = schema }
-        try session.makeShadow(name, of: try CIBDocument(root), replacing: isForced)
+        try ShadowTransfer(session).create(name, of: try CIBDocument(root), replacing: isForced)
     case "reset":
         _ = try session.shadows.file(of: name)
-        try session.makeShadow(name, replacing: true)
-    case "commit": try session.replaceWithShadow(name, withStatus: arguments.has("all"))
+        try ShadowTransfer(session).create(name, replacing: true)
+    case "commit": try ShadowTransfer(session).replaceLiveCIB(name, withStatus: arguments.has("all"))
     case "delete": try session.shadows.delete(name)
     default: _ = try session.shadows.file(of: name)
     }
@@ -105,7 +105,7 @@ private func answer(_ query: String, _ name: String, _ session: Session, isXML: 
             throw CommandFailure(.failure, "the editor \"\(editor)\" failed")
         }
     default:
-        let patch = try session.changes(ofShadow: name)
+        let patch = try ShadowTransfer(session).changes(ofShadow: name)
         guard !patch.changes.isEmpty else { return }
         session.console.write(isXML ? try patch.xml(resultingIn: shadows.read(name)).formatted() : patch.text)
         throw ProgramExit(status: ExitCode.failure.rawValue)

@@ -14,7 +14,7 @@ let crmStandbyProgram = Command(
     arguments.set("name", "standby")
     guard !arguments.has("lifetime") else { return try crmAttributeProgram.run(session, arguments) }
     // The default is the permanent attribute. A query falls back to the transient one if no permanent one is set.
-    let node = try session.attributeTarget(arguments.value("node"))
+    let node = try session.nodes.attributeTarget(arguments.value("node"))
     if arguments.has("delete") {
         for lifetime in ["reboot", "forever"] {
             arguments.set("lifetime", lifetime)
@@ -23,7 +23,9 @@ let crmStandbyProgram = Command(
         return
     }
     let isQuery = !arguments.has("update")
-    let isPermanent = try session.nodeElement(node).values(in: "instance_attributes").contains { $0.name == "standby" }
+    let isPermanent = try session.nodes.element(node).values(in: "instance_attributes").contains {
+        $0.name == "standby"
+    }
     arguments.set("lifetime", isQuery && !isPermanent ? "reboot" : "forever")
     if isQuery, !isPermanent, !arguments.has("default") { arguments.set("default", "off") }
     try crmAttributeProgram.run(session, arguments)

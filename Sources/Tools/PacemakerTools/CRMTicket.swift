@@ -36,9 +36,9 @@ package let crmTicketProgram = Command(
     ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
     if let path = arguments.value("xml-file") { session.options.place = .file(path) }
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     try runTicketCommand(session, arguments, &output)
-    try session.show(&output, arguments)
+    try ToolPrinter(session).show(&output, arguments)
 }
 
 private func runTicketCommand(_ session: Session, _ arguments: Arguments, _ output: inout ToolOutput) throws {
@@ -50,10 +50,10 @@ private func runTicketCommand(_ session: Session, _ arguments: Arguments, _ outp
         throw CommandFailure.usage("Must supply a command")
     }
     guard let ticket = arguments.value("ticket") else { throw CommandFailure.usage("Must supply ticket ID with -t") }
-    let state = try session.ticketStates().first { $0.id == ticket }
+    let state = try ticketStates(session).first { $0.id == ticket }
     if let name = arguments.value("get-attr") {
         guard let value = state?[name] ?? arguments.value("default") else {
-            try session.show(&output, arguments, ending: .noSuchObject)
+            try ToolPrinter(session).show(&output, arguments, ending: .noSuchObject)
             throw ProgramExit(status: ExitCode.noSuchObject.rawValue)
         }
         output.begin(nil, XMLElement("tickets"))
@@ -70,10 +70,8 @@ private func runTicketCommand(_ session: Session, _ arguments: Arguments, _ outp
     }
 }
 
-extension Session {
-    fileprivate func ticketStates() throws(CommandFailure) -> [XMLElement] {
-        try connection().query(xpath: "/cib/status/tickets/ticket_state")
-    }
+private func ticketStates(_ session: Session) throws(CommandFailure) -> [XMLElement] {
+    try session.connection().query(xpath: "/cib/status/tickets/ticket_state")
 }
 
 // MARK: - Queries
@@ -100,13 +98,13 @@ private func showTickets(_ session: Session, _ arguments: Arguments, _ output: i
         output.add(XMLElement("resources", children: resources))
         return try show("Constraints", constraints)
     }
-    let states = try session.ticketStates().filter { wanted == nil || $0.id == wanted }
+    let states = try ticketStates(session).filter { wanted == nil || $0.id == wanted }
     if arguments.has("query-xml") {
         for state in states { output.add(XMLElement("ticket").addingAttributes(of: state)) }
         guard wanted != nil else { return try show("State", session.connection().query(xpath: "/cib/status/tickets")) }
         return try show("State", states)
     }
-    let tickets = try session.status(withDetails: true).tickets.filter { wanted == nil || $0.id == wanted }
+    let tickets = try session.cluster.status(withDetails: true).tickets.filter { wanted == nil || $0.id == wanted }
     if let wanted, tickets.isEmpty { throw CommandFailure(.noSuchObject, "No such ticket '\(wanted)'") }
     for ticket in tickets {
         let state = states.first { $0.id == ticket.id }
@@ -220,7 +218,7 @@ private struct TicketChange {
 
 private func forget(_ ticket: String, _ state: XMLElement?, _ session: Session, isForced: Bool) throws {
     if !isForced {
-        guard try session.status(withDetails: true).tickets.contains(where: { $0.id == ticket }) else {
+        guard try session.cluster.status(withDetails: true).tickets.contains(where: { $0.id == ticket }) else {
             throw CommandFailure(.noSuchObject, "No such ticket '\(ticket)'")
         }
         if isGranted(state) { throw CommandFailure.unconfirmedLoss(of: ticket) }

@@ -72,7 +72,7 @@ private struct ForcedOperation {
         let code = ResultCode(rawValue: answer.status)
         let said = String(decoding: answer.text, as: UTF8.self)
         let reason = answer.exitReason
-        var output = session.toolOutput(arguments)
+        var output = ToolPrinter(session).output(arguments)
         var element = XMLElement(
             "resource-agent-action",
             [
@@ -102,7 +102,7 @@ private struct ForcedOperation {
         output.add(element)
         let exit = ExitCode(rawValue: answer.status) ?? .failure
         if exit != .ok { output.problem("crm_resource: Error performing operation: \(exit.message)") }
-        try session.show(&output, arguments, ending: exit)
+        try ToolPrinter(session).show(&output, arguments, ending: exit)
         throw ProgramExit(status: exit.rawValue)
     }
 }
@@ -149,31 +149,29 @@ func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ a
     if ["start", "demote", "promote"].contains(operation.action), !arguments.has("force") {
         try requireNoInstance(of: element.id ?? id, session, for: operation.title)
     }
-    let (agent, parameters) = try session.agentWithParameters(of: element)
+    let (agent, parameters) = try agentWithParameters(of: element, session)
     try operation.run(agent, of: id, parameters, session, arguments)
 }
 
-extension Session {
-    /// Returns a primitive's agent and its parameters, with this node's secrets substituted.
-    package func agentWithParameters(
-        of primitive: XMLElement
-    ) throws(CommandFailure) -> (AgentReference, [(name: String, value: String)]) {
-        let draft = ConfigurationDraft(try connection().document())
-        let sources = [primitive] + [primitive["template"].flatMap { draft.resource($0) }].compactMap(\.self)
-        let id = primitive.id ?? ""
-        guard let agent = sources.lazy.compactMap(AgentReference.init(of:)).first else {
-            throw CommandFailure(.configuration, "resource \(id) has no agent")
-        }
-        let secrets = SecretDirectory(path: NodeDirectory(root: root).secrets)
-        var known: Set<String> = []
-        var parameters: [(name: String, value: String)] = []
-        for value in sources.flatMap({ $0.values(in: "instance_attributes") }) where known.insert(value.name).inserted {
-            let isSecret = value.value == Secret.placeholder
-            parameters.append(
-                (value.name, isSecret ? secrets.value(of: value.name, ofResource: id) ?? "" : value.value))
-        }
-        return (agent, parameters)
+/// Returns a primitive's agent and its parameters, with this node's secrets substituted.
+package func agentWithParameters(
+    of primitive: XMLElement, _ session: Session
+) throws(CommandFailure) -> (AgentReference, [(name: String, value: String)]) {
+    let draft = ConfigurationDraft(try session.connection().document())
+    let sources = [primitive] + [primitive["template"].flatMap { draft.resource($0) }].compactMap(\.self)
+    let id = primitive.id ?? ""
+    guard let agent = sources.lazy.compactMap(AgentReference.init(of:)).first else {
+        throw CommandFailure(.configuration, "resource \(id) has no agent")
     }
+    let secrets = SecretDirectory(path: NodeDirectory(root: session.root).secrets)
+    var known: Set<String> = []
+    var parameters: [(name: String, value: String)] = []
+    for value in sources.flatMap({ $0.values(in: "instance_attributes") }) where known.insert(value.name).inserted {
+        let isSecret = value.value == Secret.placeholder
+        parameters.append(
+            (value.name, isSecret ? secrets.value(of: value.name, ofResource: id) ?? "" : value.value))
+    }
+    return (agent, parameters)
 }
 
 /// Returns the `OCF_…` environment variables that pass a resource's name, parameters, timeout and interval to an agent
@@ -191,8 +189,8 @@ package func operationVariables(
 /// Throws if the cluster is running a clone instance on this node, because the forced operation would interfere with
 /// it.
 private func requireNoInstance(of id: String, _ session: Session, for option: String) throws {
-    let status = try session.status()
-    let name = try session.localNodeName()
+    let status = try session.cluster.status()
+    let name = try session.nodes.localName()
     let isInClone = status.resources(named: id).contains { !$0.owners.isEmpty && $0.id != id || $0.isPromotable }
     guard isInClone, status.places(of: id).contains(where: { $0.node == name }) else { return }
     throw CommandFailure(

@@ -18,11 +18,11 @@ let operationQueries =
 /// Handles an operation query. Returns `false` if the arguments contain none.
 func answerOperationQuery(_ session: Session, _ arguments: Arguments) throws(CommandFailure) -> Bool {
     guard arguments.has("list-operations") || arguments.has("list-all-operations") else { return false }
-    let node = session.nodeOption(arguments)
+    let node = session.nodes.option(arguments)
     let document = try session.connection().document()
-    let status = try session.status(of: document)
+    let status = try session.cluster.status(of: document)
     if let node, !status.nodes.contains(where: { $0.name == node }) { throw .noSuchObject("Node '\(node)' not found") }
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     output.begin(nil, XMLElement("operations"))
     for state in document.status.children("node_state") {
         guard let name = state["uname"], node == nil || node == name else { continue }
@@ -38,7 +38,7 @@ func answerOperationQuery(_ session: Session, _ arguments: Arguments) throws(Com
         }
     }
     output.end()
-    try session.show(&output, arguments)
+    try ToolPrinter(session).show(&output, arguments)
     return true
 }
 

@@ -27,9 +27,9 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
         }
         session.commandLine = [program.name] + words
         if arguments.has("version") {
-            var output = session.toolOutput(arguments)
+            var output = ToolPrinter(session).output(arguments)
             output.reportVersion()
-            try session.show(&output, arguments)
+            try ToolPrinter(session).show(&output, arguments)
         } else {
             // Agents and daemons that act on behalf of a user name that user in `CIB_user`.
             session.options.user = session.environment["CIB_user"].flatMap { $0.isEmpty ? nil : $0 }
@@ -53,10 +53,12 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
         }
         // If XML output was requested, report errors as XML too.
         if arguments.value("output-as") == "xml" {
-            var output = session.toolOutput(arguments)
+            var output = ToolPrinter(session).output(arguments)
             output.problem(message)
             if let advice = failure.advice { output.problem(advice) }
-            if (try? session.show(&output, arguments, ending: failure.code)) != nil { return failure.code.rawValue }
+            if (try? ToolPrinter(session).show(&output, arguments, ending: failure.code)) != nil {
+                return failure.code.rawValue
+            }
         }
         session.console.plainError(message)
         if let advice = failure.advice { session.console.plainError(advice) }

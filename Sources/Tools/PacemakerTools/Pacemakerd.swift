@@ -18,7 +18,7 @@ let pacemakerdProgram = Command(
     ] + outputFormatOptions + commonToolOptions
 ) { session, arguments in
     if arguments.has("features") {
-        var output = session.toolOutput(arguments)
+        var output = ToolPrinter(session).output(arguments)
         output.remark(
             """
             \(ToolVersion.program) \(ToolVersion.number) (Build: \(ToolVersion.build))
@@ -33,7 +33,7 @@ let pacemakerdProgram = Command(
                 children: [
                     XMLElement("features", children: ToolVersion.features.map { XMLElement("feature", text: $0) })
                 ]))
-        return try session.show(&output, arguments)
+        return try ToolPrinter(session).show(&output, arguments)
     }
     guard arguments.has("shutdown") else {
         throw CommandFailure(

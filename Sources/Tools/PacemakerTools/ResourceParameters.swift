@@ -24,14 +24,14 @@ func runParameterCommand(
         // Show the effective value, including inherited values and defaults.
         let value: String?
         if arguments.has("element") {
-            value = try session.status().resources(named: id).first?.definition[name]
+            value = try session.cluster.status().resources(named: id).first?.definition[name]
         } else if arguments.has("meta") {
-            value = try session.status().resources(named: id).first?.meta[name]
+            value = try session.cluster.status().resources(named: id).first?.meta[name]
         } else if arguments.has("utilization") {
-            let definition = try session.status().resources(named: id).first?.definition
+            let definition = try session.cluster.status().resources(named: id).first?.definition
             value = definition?.values(in: "utilization").last { $0.name == name }?.value
         } else {
-            value = readParameters(try session.schedulerInput(session.connection().document()), of: id)?[name]
+            value = readParameters(try session.cluster.schedulerInput(session.connection().document()), of: id)?[name]
         }
         guard let value else { return output.problem("Attribute '\(name)' not found for '\(id)'") }
         output.begin(nil, XMLElement("list", ["name": "attributes", "count": "1"]))
@@ -39,7 +39,7 @@ func runParameterCommand(
         output.end()
     } else if let name = arguments.value("get-property") {
         // As in Pacemaker, a missing property is not an error.
-        guard let value = try session.status().resources(named: id).first?.definition[name] else { return }
+        guard let value = try session.cluster.status().resources(named: id).first?.definition[name] else { return }
         output.begin(nil, XMLElement("list", ["name": "properties", "count": "1"]))
         output.item(value, XMLElement("item", ["name": name], text: value))
         output.end()
@@ -68,7 +68,7 @@ private func changeXMLAttribute(_ name: String, to value: String?, of id: String
         throw CommandFailure.usage("--element cannot change \"\(name)\"; expected an attribute such as description")
     }
     try reportingConfigurationErrors {
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             draft.configuration.withChild("resources") { _ = $0.editResource(id) { $0[name] = value } }
         }
     }

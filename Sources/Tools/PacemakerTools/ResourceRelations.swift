@@ -164,7 +164,7 @@ extension ResourceValue {
     ) throws(CommandFailure) {
         var lines: [String] = []
         var settings: [XMLElement] = []
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             lines = try change(to: value, of: id, forces: forces, &draft)
             // A meta attribute may have been set on the resource's clone instead.
             settings =

@@ -54,7 +54,7 @@ let stonithAdminProgram = Command(
         CommandOption("html-cgi", "With --output-as=html: print a CGI header"),
     ] + outputFormatOptions.filter { $0.long != "output-as" } + htmlOutputOptions
 ) { session, arguments in
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     if case .html = output.form, arguments.has("html-cgi") { session.console.write("Content-Type: text/html\n\n") }
     if try !fence(session, arguments), try !registerFencing(session, arguments),
         try !showFencingHistory(session, arguments, &output),
@@ -62,7 +62,7 @@ let stonithAdminProgram = Command(
     {
         throw CommandFailure.usage("no command specified, such as --reboot NODE; see --help")
     }
-    try session.show(&output, arguments)
+    try ToolPrinter(session).show(&output, arguments)
 }
 
 /// Handles the options that fence, unfence or confirm a node. Returns `false` if none is given.
@@ -112,7 +112,7 @@ private func showFencingHistory(
     _ session: Session, _ arguments: Arguments, _ output: inout ToolOutput
 ) throws(CommandFailure) -> Bool {
     if let asked = arguments.value("last") {
-        let node = arguments.has("as-node-id") ? try session.nodeElement(asked).name : asked
+        let node = arguments.has("as-node-id") ? try session.nodes.element(asked).name : asked
         let last = try session.connection().fencing().last {
             NodeName(node).matches($0.target) && $0.state == .succeeded
         }?.completed

@@ -14,6 +14,7 @@ package final class Console {
     /// not a terminal, because a program may be parsing it.
     private let messageWidth: Int?
     private var sink: (Stream, String) -> Void
+    private var reported: Set<String> = []
     /// Suppresses all output, for callers that report a command's result in their own format.
     package var isMuted = false
 
@@ -98,6 +99,18 @@ package final class Console {
 
     /// Writes `INFO: …` to standard error, so that output stays clean for pipes.
     package func note(_ message: String) { tell("INFO", .green, message) }
+
+    /// Writes a warning, unless the current command has already done so. A command retries after a version conflict.
+    package func warnOnce(_ message: String) { if isNew(message) { warning(message) } }
+
+    /// Writes a note, unless the current command has already done so.
+    package func noteOnce(_ message: String) { if isNew(message) { note(message) } }
+
+    /// Returns whether the current command has yet to report a message, and counts it as reported from now on.
+    package func isNew(_ message: String) -> Bool { reported.insert(message).inserted }
+
+    /// Starts a new command, which may repeat the messages of the last.
+    package func forgetMessages() { reported = [] }
 
     /// Writes indented advice below an error message.
     package func hint(_ text: String) { emit(.error, broken("       " + text, hanging: 7) + "\n") }

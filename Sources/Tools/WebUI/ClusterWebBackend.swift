@@ -199,12 +199,12 @@ final class ClusterWebBackend: WebBackend {
         do {
             let session = session(for: nil, CapturedOutput())
             let document = try session.connection().document()
-            let snapshot = try session.clusterSnapshot(of: document, withDetails: true)
+            let snapshot = try session.cluster.snapshot(of: document, withDetails: true)
             let text = try ClusterMetrics(
                 status: snapshot.status, messaging: messaging(),
                 outages: timeline.outages(),
                 constraints: document.configuration.child("constraints")?.children ?? [],
-                fencing: session.fencingReadiness(snapshot), activity: session.connection().activity(),
+                fencing: fencingReadiness(snapshot, session), activity: session.connection().activity(),
                 databases: DatabaseOverview.all(in: document.root, session),
                 // A daemon of release 1.0.0 does not know this request.
                 network: (try? session.connection().network()) ?? NetworkMap()

@@ -82,7 +82,7 @@ final class StatusEventStream: IteratorProtocol {
             steps = (changes.hasTransition ? [.transition, check] : []) + [.outages, check, .links, .listen(refresh)]
         case .transition:
             let session = session
-            guard let input = try? session.schedulerInput(session.connection().document()) else { return }
+            guard let input = try? session.cluster.schedulerInput(session.connection().document()) else { return }
             output.append(ServerSentEvent("plan", data: TransitionDiagram(schedule(input).graph, title: "").json.text))
         case .outages:
             guard let activity = try? session.connection().activity() else { return }

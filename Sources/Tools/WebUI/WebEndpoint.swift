@@ -48,7 +48,7 @@ enum WebEndpoint: String {
             try cluster.liveSession(output).run(["explain", try WebAction.name(request["resource"])] + options)
             return (try? JSON(parsing: Array(output.output.utf8))) ?? .null
         case .resource:
-            let (id, draft) = try (WebAction.name(request["resource"]), session.currentDraft())
+            let (id, draft) = try (WebAction.name(request["resource"]), session.editor.draft())
             let constraints = draft.configuration.child("constraints")?.children ?? []
             let subject = JSON.object(["object": .string(id), "node": draft.nodeNames.first.map(JSON.string)])
             let maintenance = draft.resource(id)?.values(in: "meta_attributes").first { $0.name == "maintenance" }
@@ -59,7 +59,7 @@ enum WebEndpoint: String {
             ])
         case .node:
             let name = try WebAction.name(request["node"])
-            let services = try session.status().restartableServices(on: name)
+            let services = try session.cluster.status().restartableServices(on: name)
             let subject = JSON.object(["object": .string(name), "objects": .strings(services)])
             let actions = WebAction.ofNodes + (services.isEmpty ? [] : ["restart"])
             return .object([
@@ -71,10 +71,10 @@ enum WebEndpoint: String {
             let (id, writable) = try (WebAction.name(request["object"]), cluster.writableObjects())
             return .object([
                 "text": .string(
-                    try SecretMask().definition(of: session.currentDraft().requireEditableObject(id), session)),
+                    try SecretMask().definition(of: session.editor.draft().requireEditableObject(id), session)),
                 "may_edit": .bool(writable.inPart.contains(id)), "may_delete": .bool(writable.whole.contains(id)),
             ])
-        case .configuration: return try Self.configuration(session.currentDraft(), cluster)
+        case .configuration: return try Self.configuration(session.editor.draft(), cluster)
         case .applications:
             let connection = try session.connection()
             return .object([

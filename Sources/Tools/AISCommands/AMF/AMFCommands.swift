@@ -24,7 +24,7 @@ private let loadCommand = Command(
 ) { session, arguments in
     let conversion = try convert(arguments, session)
     for node in conversion.nodes.sorted() {
-        do throws(CommandFailure) { _ = try session.nodeElement(node) } catch {
+        do throws(CommandFailure) { _ = try session.nodes.element(node) } catch {
             guard error.code == .noSuchObject else { throw error }
             throw CommandFailure.noSuchObject(
                 "saAmfNodeClmNode=\(node) does not name a cluster node",
@@ -33,7 +33,7 @@ private let loadCommand = Command(
     }
     try requireStoppedWorkloads(for: conversion, session)
     let statements = try splitLines(conversion.text).map { try parseStatement($0.words) }
-    try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
+    try session.editor.edit(consequences: .confirm) { draft throws(CommandFailure) in
         for id in orderedObjects(of: draft.configuration).filter({ $0.section != "nodes" }).map(\.id)
         where id.hasPrefix(AMFConversion.prefix) && !conversion.ids.contains(id) && draft.object(id) != nil {
             _ = try draft.delete(id)
@@ -50,7 +50,7 @@ private func requireStoppedWorkloads(for conversion: AMFConversion, _ session: S
         guard let id = workload.id, lists.contains(where: { conversion.takesOver(csis: $0.value, from: id) }) else {
             continue
         }
-        if try session.status().resources(named: id).contains(where: \.isPartlyActive) {
+        if try session.cluster.status().resources(named: id).contains(where: \.isPartlyActive) {
             affected.append(id + "-clone")
         }
     }

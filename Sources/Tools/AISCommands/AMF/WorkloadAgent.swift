@@ -65,8 +65,8 @@ struct WorkloadAgent {
     /// Makes this the only node with a promotion score. A node that failed earlier is then an ordinary standby again.
     private func claimPromotion() throws {
         try setScore(PromotionScore.active)
-        let local = NodeName(try session.localNodeName())
-        for other in try session.transientAttributes(node: nil)
+        let local = NodeName(try session.nodes.localName())
+        for other in try session.nodes.transientAttributes(node: nil)
         where other.name == scoreName && !local.matches(other.node) {
             try session.connection().setAttribute(node: other.node, name: scoreName, value: nil, lifetime: .reboot)
         }
@@ -74,6 +74,6 @@ struct WorkloadAgent {
 
     private func setScore(_ score: Int) throws {
         try session.connection().setAttribute(
-            node: session.localNodeName(), name: scoreName, value: "\(score)", lifetime: .reboot)
+            node: session.nodes.localName(), name: scoreName, value: "\(score)", lifetime: .reboot)
     }
 }

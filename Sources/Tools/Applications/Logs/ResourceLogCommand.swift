@@ -17,7 +17,7 @@ package let resourceLogCommand = Command(
     guard let id = arguments.word(0) else { throw CommandFailure.usage("resource log: no resource specified") }
     let task = NodeTask(.log, try primitives(in: id, session))
     let activity = try session.connection().activity()
-    let running = try session.status().resources(named: id).flatMap(\.instances).flatMap(\.places).map(\.node)
+    let running = try session.cluster.status().resources(named: id).flatMap(\.instances).flatMap(\.places).map(\.node)
     let members = activity?.members ?? [session.facilities.hostName]
     let nodes =
         arguments.word(1).map { [$0] } ?? members.filter { !running.contains($0) } + members.filter(running.contains)
@@ -44,7 +44,7 @@ package let resourceLogCommand = Command(
 package func primitives(in id: String, _ session: Session) throws(CommandFailure) -> [String] {
     let visible = try session.connection().root().child("configuration")?.child("resources")?.firstDescendant(id: id)
     let resource =
-        if let visible, isResource(visible) { visible } else { try session.currentDraft().requireResource(id) }
+        if let visible, isResource(visible) { visible } else { try session.editor.draft().requireResource(id) }
     var ids = resource.name == "primitive" ? [id] : []
     resource.forEachDescendant { if $0.name == "primitive", let inner = $0.id, inner != id { ids.append(inner) } }
     return ids

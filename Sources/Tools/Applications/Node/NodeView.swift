@@ -20,7 +20,7 @@ struct NodeView {
 
     /// - Parameter proposal: A `configuration` element to treat as if it were in effect.
     init(_ session: Session, proposal: XMLElement? = nil) throws(CommandFailure) {
-        let (root, name) = (try session.connection().root(), try session.localNodeName())
+        let (root, name) = (try session.connection().root(), try session.nodes.localName())
         self.name = name
         committed = ConfigurationReader(root.child("configuration") ?? XMLElement("configuration"), in: root)
         reader = proposal.map { ConfigurationReader($0, in: root) } ?? committed

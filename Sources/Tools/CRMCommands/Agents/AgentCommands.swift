@@ -74,7 +74,7 @@ package func findAgent(_ words: [String], _ session: Session) throws(CommandFail
     }
     var statement = ConfigurationStatement(.object(.resources), .init("primitive"))
     statement.unresolvedAgent = first
-    try session.resolveAgent(&statement)
+    try AgentChecks(session).resolveAgent(&statement)
     return AgentReference(.ocf, provider: statement.element["provider"], statement.element["type"] ?? "")
 }
 

@@ -39,7 +39,7 @@ package let cibLevel = CommandLevel(
             ], words: [.file], run: deleteFromCIB),
         Command("erase", "Erase the configuration and the status section") { session, _ in
             try confirm(session, "This will erase the entire configuration.")
-            try session.store(.erase, consequences: .show)
+            try session.editor.store(.erase, consequences: .show)
         },
         Command("bump", "Increment the epoch without changing anything else") { session, _ in
             _ = try session.connection().change([.bump], expecting: nil)
@@ -120,13 +120,13 @@ private func change(
     _ session: Session, _ arguments: Arguments, _ operation: (XMLElement, CIBScope, Bool) -> CIBOperation
 ) throws {
     let element = try givenElement(arguments)
-    try session.store(operation(element, scope(arguments), arguments.has("allow-create")))
+    try session.editor.store(operation(element, scope(arguments), arguments.has("allow-create")))
 }
 
 private func replace(_ session: Session, _ arguments: Arguments) throws {
     let element = try givenElement(arguments)
     do {
-        try session.store(
+        try session.editor.store(
             .replace(element, in: scope(arguments), allowsCreation: arguments.has("allow-create")))
     } catch {
         // Replacing the CIB with an older version is refused. The user almost always wants only its configuration
@@ -148,7 +148,7 @@ private func deleteFromCIB(_ session: Session, _ arguments: Arguments) throws {
         return session.console.note("there is no shadow CIB \(name) to delete")
     }
     if let xpath = arguments.value("xpath") {
-        return try session.store(.deleteMatching(xpath: xpath, all: arguments.has("all")))
+        return try session.editor.store(.deleteMatching(xpath: xpath, all: arguments.has("all")))
     }
     try change(session, arguments) { element, scope, _ in .delete(element, in: scope) }
 }
@@ -177,5 +177,5 @@ private func patchCIB(_ session: Session, _ arguments: Arguments) throws {
     let patch: CIBPatch
     do { patch = try CIBPatch(element) } catch { throw CommandFailure(error) }
     // A patch on standard input comes from a front end, which has already shown its own warnings.
-    try session.store(.patch(patch), warnsAboutIneffectiveSettings: arguments.value("xml-file") != "-")
+    try session.editor.store(.patch(patch), warnsAboutIneffectiveSettings: arguments.value("xml-file") != "-")
 }

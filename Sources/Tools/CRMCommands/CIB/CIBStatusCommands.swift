@@ -95,7 +95,7 @@ private func simulationCommand(_ name: String, _ summary: String) -> Command {
             session.console.warning("the verbosity \"\(word)\" has no effect")
         }
         let options = ["--" + name] + extras.filter(arguments.words.contains).map { "--show-" + $0 }
-        try StatusEditor(session).withStatusFile { try session.simulate(["-x", $0] + options) }
+        try StatusEditor(session).withStatusFile { try simulate(["-x", $0] + options, session) }
     }.checkingOwnArguments
 }
 
@@ -156,7 +156,7 @@ private struct StatusEditor {
     }
 
     func readStatus(from origin: String) throws(CommandFailure) -> StatusDraft {
-        let document = try origin == "live" ? session.clusterDocument() : readDocument(file(of: origin))
+        let document = try origin == "live" ? ShadowTransfer(session).liveDocument() : readDocument(file(of: origin))
         return StatusDraft(origin: origin, cib: document.root)
     }
 
@@ -174,7 +174,7 @@ private struct StatusEditor {
     func inject(_ option: String, as change: String) throws {
         try edit(change) { cib in
             try withStatusFile { path in
-                try session.simulate(["-x", path, "--quiet", "--save-input", path, option])
+                try simulate(["-x", path, "--quiet", "--save-input", path, option], session)
                 cib = try readDocument(path).root
             }
         }
@@ -197,7 +197,7 @@ private struct StatusEditor {
 
     /// Calls `body` with the path of a temporary file that holds the CIB with the edited status.
     func withStatusFile(_ body: (String) throws -> Void) throws {
-        try session.withTemporaryFile(of: currentStatus().cib, body)
+        try withTemporaryFile(of: currentStatus().cib, body, session)
     }
 
     private func file(of origin: String) throws(CommandFailure) -> String {

@@ -24,7 +24,7 @@ let shadowCommands: [Command] = [
         }
         let replaces = arguments.words.contains("force") || session.options.forces
         let isEmpty = arguments.words.contains("empty")
-        try session.makeShadow(name, of: isEmpty ? CIBDocument() : nil, replacing: replaces)
+        try ShadowTransfer(session).create(name, of: isEmpty ? CIBDocument() : nil, replacing: replaces)
         session.console.note("created shadow CIB \(name) \(isEmpty ? "with an empty" : "from the live") configuration")
         session.confirmToScript("cib.new: \(name) shadow CIB created")
         try use(name, session)
@@ -41,7 +41,7 @@ let shadowCommands: [Command] = [
     ) { session, arguments in
         if arguments.words.contains("force") { session.options.forces = true }
         let name = try shadowInUse(arguments.words.first { $0 != "force" }, session)
-        try session.commitShadow(name)
+        try commitShadow(name, session)
         session.confirmToScript("cib.commit: committed '\(name)' shadow CIB to the cluster")
         session.console.note("committed shadow CIB \(name) to the cluster")
     },
@@ -49,7 +49,7 @@ let shadowCommands: [Command] = [
         session, arguments in
         let name = try shadowInUse(arguments.word(0), session)
         _ = try session.shadows.file(of: name)
-        try session.makeShadow(name, replacing: true)
+        try ShadowTransfer(session).create(name, replacing: true)
         session.console.note("reset shadow CIB \(name) to the live configuration")
     },
     Command("list", "List shadow CIBs") { session, _ in
@@ -68,19 +68,19 @@ let shadowCommands: [Command] = [
             parsing: isBZip2(bytes) ? decompressBZip2(bytes, limit: XMLLimits.documentSize) : bytes)
         let file = path.split(separator: "/").last.map(String.init) ?? path
         let name = arguments.word(1) ?? (file.hasSuffix(".bz2") ? String(file.dropLast(4)) : file)
-        try session.makeShadow(name, of: document, replacing: true)
+        try ShadowTransfer(session).create(name, of: document, replacing: true)
         try use(name, session)
     },
 ]
 
 /// Makes later commands use the named shadow CIB, or the live CIB.
 private func use(_ name: String, _ session: Session) throws(CommandFailure) {
-    guard session.draft?.isChanged != true else {
+    guard !session.editor.hasPendingChanges else {
         throw CommandFailure(
             .failure, "there are uncommitted changes",
             advice: "Run \"configure commit\" or \"configure refresh\" first.")
     }
-    session.draft = nil
+    session.editor.discardPending()
     session.statusDraft = nil
     guard name != "live" else {
         session.selectedCIBSource = .cluster
@@ -117,7 +117,7 @@ func deleteShadow(_ name: String, _ session: Session) throws(CommandFailure) {
 
 /// Prints the changes that committing a shadow CIB would make.
 func showShadowChanges(_ name: String?, _ session: Session) throws(CommandFailure) {
-    let copy = try session.shadowCommit(try shadowInUse(name, session))
+    let copy = try shadowCommit(try shadowInUse(name, session), session)
     session.console.write(try copy.patch().text)
     if !copy.conflicts.isEmpty { session.console.warning(copy.conflictText) }
 }

@@ -45,42 +45,40 @@ struct ShadowCommit {
     }
 }
 
-extension Session {
-    /// - Parameter overwrites: Whether to discard the changes made to the live CIB since the shadow was created.
-    func shadowCommit(_ name: String, overwrites: Bool = false) throws(CommandFailure) -> ShadowCommit {
-        ShadowCommit(
-            name, try shadows.read(name), origin: overwrites ? nil : shadows.origin(of: name),
-            present: try clusterDocument(), ClusterOwnedSettings(self))
-    }
+/// - Parameter overwrites: Whether to discard the changes made to the live CIB since the shadow was created.
+func shadowCommit(_ name: String, overwrites: Bool = false, _ session: Session) throws(CommandFailure) -> ShadowCommit {
+    ShadowCommit(
+        name, try session.shadows.read(name), origin: overwrites ? nil : session.shadows.origin(of: name),
+        present: try ShadowTransfer(session).liveDocument(), ClusterOwnedSettings(session))
+}
 
-    /// Applies a shadow CIB's changes to the cluster, keeping changes made to the live CIB in the meantime.
-    ///
-    /// - Throws: `.outdated` on a conflict. With `--force`, the shadow replaces the whole configuration instead.
-    func commitShadow(_ name: String) throws(CommandFailure) {
-        let copy = try shadowCommit(name, overwrites: options.forces)
-        options.place = .cluster
-        let program = "\(programName) cib"
-        guard copy.conflicts.isEmpty else {
-            throw CommandFailure(
-                .outdated, "nothing was changed: " + copy.conflictText,
-                advice:
-                    "To start over from the live configuration, run: \(program) reset \(name). "
-                    + "To overwrite all live changes, run: \(program) commit \(name) --force")
-        }
-        if copy.liveCIBHasChanged, !options.forces {
-            guard shadows.origin(of: name) != nil else {
-                throw CommandFailure(
-                    .outdated,
-                    "shadow CIB \(name) is not based on the current live configuration, so committing it may revert other changes",
-                    advice:
-                        "To review the differences, run: \(program) diff \(name). To commit it anyway, run: \(program) commit \(name) --force"
-                )
-            }
-            console.note(
-                "the live configuration has changed since shadow CIB \(name) was created; those changes are kept")
-        }
-        try commit(copy.draft, consequences: .confirm)
-        // Reset the shadow to include the live changes, so that a second commit does not revert them.
-        try makeShadow(name, replacing: true)
+/// Applies a shadow CIB's changes to the cluster, keeping changes made to the live CIB in the meantime.
+///
+/// - Throws: `.outdated` on a conflict. With `--force`, the shadow replaces the whole configuration instead.
+func commitShadow(_ name: String, _ session: Session) throws(CommandFailure) {
+    let copy = try shadowCommit(name, overwrites: session.options.forces, session)
+    session.options.place = .cluster
+    let program = "\(session.programName) cib"
+    guard copy.conflicts.isEmpty else {
+        throw CommandFailure(
+            .outdated, "nothing was changed: " + copy.conflictText,
+            advice:
+                "To start over from the live configuration, run: \(program) reset \(name). "
+                + "To overwrite all live changes, run: \(program) commit \(name) --force")
     }
+    if copy.liveCIBHasChanged, !session.options.forces {
+        guard session.shadows.origin(of: name) != nil else {
+            throw CommandFailure(
+                .outdated,
+                "shadow CIB \(name) is not based on the current live configuration, so committing it may revert other changes",
+                advice:
+                    "To review the differences, run: \(program) diff \(name). To commit it anyway, run: \(program) commit \(name) --force"
+            )
+        }
+        session.console.note(
+            "the live configuration has changed since shadow CIB \(name) was created; those changes are kept")
+    }
+    try session.editor.commit(copy.draft, consequences: .confirm)
+    // Reset the shadow to include the live changes, so that a second commit does not revert them.
+    try ShadowTransfer(session).create(name, replacing: true)
 }

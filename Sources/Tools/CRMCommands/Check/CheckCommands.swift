@@ -37,7 +37,7 @@ package let checkLevel = CommandLevel(
     ])
 
 private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
-    let present = try session.clusterSnapshot(of: session.connection().document())
+    let present = try session.cluster.snapshot(of: session.connection().document())
     // Its resources are neither running nor stopped, so any prediction about them would be a guess.
     if let node = present.status.nodes.first(where: \.isUnclean) {
         throw CommandFailure(
@@ -66,7 +66,7 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         for attribute in FailureDomains.spreadResources(in: present.status).map(\.attribute).uniqued {
             losses += domains.domains(of: attribute).map(FailoverPrediction.Loss.domain)
         }
-        losses += session.lostLinks(among: trial.members, settings, activity?.network)
+        losses += lostLinks(among: trial.members, settings, activity?.network, session)
         if settings?.witness != nil, trial.members.count == 2 {
             losses += [.witness(node: nil)] + trial.members.map { .witness(node: $0) }
         }

@@ -4,19 +4,17 @@ internal import CorosyncConf
 internal import CorosyncIPC
 internal import NetworkConditions
 
-extension Session {
-    /// Returns one failure scenario for each link in corosync.conf. The result is empty if the cluster has only one
-    /// member, or if `settings` is `nil` because the file could not be read.
-    func lostLinks(among members: [String], _ settings: ClusterSettings?, _ network: NetworkCondition?)
-        -> [FailoverPrediction.Loss]
-    {
-        guard let settings, members.count > 1 else { return [] }
-        return settings.links.map { link in
-            .link(
-                link.number,
-                parts: network?.partitions(of: members, withoutLink: link.number)
-                    ?? settings.parts(without: link.number, among: members, at: socketLocation))
-        }
+/// Returns one failure scenario for each link in corosync.conf. The result is empty if the cluster has only one
+/// member, or if `settings` is `nil` because the file could not be read.
+func lostLinks(among members: [String], _ settings: ClusterSettings?, _ network: NetworkCondition?, _ session: Session)
+    -> [FailoverPrediction.Loss]
+{
+    guard let settings, members.count > 1 else { return [] }
+    return settings.links.map { link in
+        .link(
+            link.number,
+            parts: network?.partitions(of: members, withoutLink: link.number)
+                ?? settings.parts(without: link.number, among: members, at: session.socketLocation))
     }
 }
 

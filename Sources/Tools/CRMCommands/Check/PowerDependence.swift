@@ -39,21 +39,19 @@ struct PowerDependence: Equatable {
     }
 }
 
-extension Session {
-    /// Returns a warning, with its remedy, if the only devices that can fence a node would lose power together with it.
-    package func powerLossWarning(_ present: ClusterSnapshot) -> String? {
-        let fencing = present.fencing()
-        let members = present.status.nodes.filter { $0.kind == .member }.map(\.name)
-        let settings = try? LocalCorosyncConfiguration(self).settings
-        let exposed = members.filter { node in
-            let others = members.filter { $0 != node }
-            let hasMajority = settings?.votes(of: others, among: members).isMajority ?? true
-            return PowerDependence(of: [node], in: fencing).map {
-                !fencing.canFence(node, from: others, hasMajority: hasMajority, without: $0.devices)
-            } ?? false
-        }
-        guard members.count > 1, let dependence = PowerDependence(of: exposed, in: fencing) else { return nil }
-        return "if \(list(exposed, last: "or")) \(dependence.event), it cannot be fenced, and its resources stay down. "
-            + dependence.remedy(present.status, settings, programName: programName)
+/// Returns a warning, with its remedy, if the only devices that can fence a node would lose power together with it.
+package func powerLossWarning(_ present: ClusterSnapshot, _ session: Session) -> String? {
+    let fencing = present.fencing()
+    let members = present.status.nodes.filter { $0.kind == .member }.map(\.name)
+    let settings = try? LocalCorosyncConfiguration(session).settings
+    let exposed = members.filter { node in
+        let others = members.filter { $0 != node }
+        let hasMajority = settings?.votes(of: others, among: members).isMajority ?? true
+        return PowerDependence(of: [node], in: fencing).map {
+            !fencing.canFence(node, from: others, hasMajority: hasMajority, without: $0.devices)
+        } ?? false
     }
+    guard members.count > 1, let dependence = PowerDependence(of: exposed, in: fencing) else { return nil }
+    return "if \(list(exposed, last: "or")) \(dependence.event), it cannot be fenced, and its resources stay down. "
+        + dependence.remedy(present.status, settings, programName: session.programName)
 }

@@ -4,7 +4,12 @@ internal import CorosyncConf
 internal import Scheduler
 internal import ToolSupport
 
-extension Session {
+/// The warnings of `crm status` about failures that the cluster would not survive.
+struct SurvivalWarnings {
+    private let session: Session
+
+    init(_ session: Session) { self.session = session }
+
     /// Simulates node and link failures, and returns warnings for `crm status` about resources that would stop or run
     /// twice.
     ///
@@ -13,14 +18,14 @@ extension Session {
     ///
     /// Clusters that are too large to simulate quickly get no warnings. The limit is eight nodes, and the number of
     /// resources allowed shrinks with the node count: 250 on two nodes, 40 on five.
-    func survivalWarnings(_ present: ClusterSnapshot, _ activity: NodeStatus) -> [String] {
+    func lines(_ present: ClusterSnapshot, _ activity: NodeStatus) -> [String] {
         let count = present.status.nodes.count { $0.kind == .member && $0.isOnline }
         guard (2...8).contains(count), count * count * present.status.instances.count <= 1000,
             !present.status.summary.options.isInMaintenance
         else { return [] }
-        let file = try? LocalCorosyncConfiguration(self)
-        let inputs = [programName, file?.text ?? ""] + FailureSimulation.inputs(present, activity)
-        return SimulationCache(self).lines(for: inputs) { simulatedWarnings(present, file?.settings, activity) }
+        let file = try? LocalCorosyncConfiguration(session)
+        let inputs = [session.programName, file?.text ?? ""] + FailureSimulation.inputs(present, activity)
+        return SimulationCache(session).lines(for: inputs) { simulatedWarnings(present, file?.settings, activity) }
     }
 
     private func simulatedWarnings(_ present: ClusterSnapshot, _ settings: ClusterSettings?, _ activity: NodeStatus)
@@ -38,10 +43,10 @@ extension Session {
         var warnings = losses.map(\.effect).uniqued.map { effect in
             let nodes = losses.filter { $0.effect == effect }.map(\.node)
             return
-                "If \(list(nodes, last: "or")) \(effect) cannot run anywhere. For details, run: \(programName) check survive"
+                "If \(list(nodes, last: "or")) \(effect) cannot run anywhere. For details, run: \(session.programName) check survive"
         }
         guard !present.status.summary.options.isFencingEnabled else { return warnings }
-        let duplicated = lostLinks(among: trial.members, settings, activity.network).flatMap {
+        let duplicated = lostLinks(among: trial.members, settings, activity.network, session).flatMap {
             trial.survival(of: $0).ends
         }
         .flatMap(
@@ -49,7 +54,7 @@ extension Session {
         if !duplicated.isEmpty {
             warnings.append(
                 "Fencing is disabled, so if the network fails, \(groups.sentence(duplicated.map(\.title).uniqued)) will "
-                    + "run twice (split brain). To set up fencing, run: \(programName) fencing setup")
+                    + "run twice (split brain). To set up fencing, run: \(session.programName) fencing setup")
         }
         return warnings
     }

@@ -6,9 +6,14 @@ internal import CommandSession
 internal import Linux
 internal import XMLTree
 
-extension Session {
+/// Finds the known defects of stock agents that a configuration would run into.
+struct AgentTraps {
+    private let session: Session
+
+    init(_ session: Session) { self.session = session }
+
     /// Returns a warning for each `KnownAgent.Trap` that a resource would fall into with the software of this host.
-    func agentTraps(in reader: ConfigurationReader) -> [String] {
+    func warnings(in reader: ConfigurationReader) -> [String] {
         reader.primitives { !KnownAgent(AgentReference(of: $0)).traps.isEmpty }.flatMap { primitive in
             primitive.known.traps.compactMap { warning(about: $0, primitive, reader) }.map { "\(primitive.id): \($0)" }
         }
@@ -24,10 +29,10 @@ extension Session {
         case .needsNotifications:
             guard let clone, Bool(flagText: clone.meta["notify"] ?? "") != true else { return nil }
             return "\(agent) cannot manage replication unless its clone has notify=true. To set it, run: "
-                + "\(programName) resource meta \(clone.id) set notify true"
+                + "\(session.programName) resource meta \(clone.id) set notify true"
         case .missesNumericProtocol:
             // The agent has no version of its own. Once fixed, it accepts "6" as an alternative to "tcp".
-            guard agents.source(of: agent)?.contains("|6") == false,
+            guard session.agents.source(of: agent)?.contains("|6") == false,
                 systemCommand("iptables", ["--version"])?.lines.first?.contains("v1.8.9 ") == true
             else { return nil }
             return "with iptables 1.8.9, this version of \(agent) never removes its rule, so the port stays blocked. "

@@ -17,7 +17,7 @@ package let verifyCommand = Command(
         guard !arguments.has("strict"), !arguments.has("output-as") else {
             throw CommandFailure.usage("verify: --strict and --output-as require a FILE")
         }
-        return try verify(session, try session.currentDraft())
+        return try verify(session, try session.editor.draft())
     }
     let report = try FileReport(of: "verify", arguments, session)
     let problems = ConfigurationFile.problems(in: try readFile(path), session)

@@ -35,11 +35,15 @@ extension ConfigurationDraft {
     }
 }
 
-extension Session {
+/// The units on this host that systemd would start at boot, although the cluster starts their service.
+package struct CompetingUnits {
+    private let session: Session
+
+    package init(_ session: Session) { self.session = session }
 
     /// Returns a warning for each of these units that is enabled at boot on this host.
-    package func competingUnitWarnings(_ units: [String]) -> [String] {
-        guard !units.isEmpty, hasServiceManager(self), place == .cluster else { return [] }
+    package func warnings(_ units: [String]) -> [String] {
+        guard !units.isEmpty, hasServiceManager(session), session.place == .cluster else { return [] }
         return units.filter(isEnabledAtBoot).map {
             "\($0) is started both by systemd at boot and by the cluster. On every node, run: systemctl disable \($0)"
         }
@@ -54,14 +58,15 @@ extension Session {
     /// Disables units on this host, and also stops them if `alsoStop` is true.
     ///
     /// - Returns: The units that were enabled.
-    @discardableResult package func disableUnits(_ units: [String], alsoStop: Bool) -> [String] {
+    @discardableResult package func disable(_ units: [String], alsoStop: Bool) -> [String] {
         let found = units.filter(isEnabledAtBoot)
         for unit in found {
             guard (try? disableAtBoot(unit, alsoStop: alsoStop)) == true else {
-                console.warning("\(unit) still starts at boot. To disable it, run: systemctl disable --now \(unit)")
+                session.console.warning(
+                    "\(unit) still starts at boot. To disable it, run: systemctl disable --now \(unit)")
                 continue
             }
-            console.note("disabled \(unit) in systemd because the cluster now starts it")
+            session.console.note("disabled \(unit) in systemd because the cluster now starts it")
         }
         return found
     }

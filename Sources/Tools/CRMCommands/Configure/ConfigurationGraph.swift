@@ -9,7 +9,7 @@ func drawConfiguration(_ session: Session, _ arguments: Arguments) throws {
     guard arguments.word(0) ?? "dot" == "dot", arguments.words.count <= 3 else {
         throw CommandFailure.usage("configure graph: expected dot [FILE [FORMAT]]")
     }
-    let text = configurationGraph(try session.currentDraft().configuration)
+    let text = configurationGraph(try session.editor.draft().configuration)
     guard let path = arguments.word(1) else { return session.console.write(text) }
     guard let format = arguments.word(2) else { return try writeFile(path, Array(text.utf8), mode: 0o644) }
     let source = path + ".dot.\(getpid())"

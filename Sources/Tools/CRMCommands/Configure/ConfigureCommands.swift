@@ -35,11 +35,13 @@ package let configureLevel = CommandLevel(
             guard let old = arguments.word(0), let new = arguments.word(1) else {
                 throw CommandFailure.usage("configure rename: expected ID NEW-ID")
             }
-            try session.requireStopped([old], for: "renamed")
-            var renamed = try session.currentDraft()
+            try requireStopped([old], for: "renamed", session)
+            var renamed = try session.editor.draft()
             try renamed.rename(old, to: new)
-            try session.copySecrets(of: old, to: new, in: renamed)
-            try session.edit(consequences: .show) { draft throws(CommandFailure) in try draft.rename(old, to: new) }
+            try copySecrets(of: old, to: new, in: renamed, session)
+            try session.editor.edit(consequences: .show) { draft throws(CommandFailure) in
+                try draft.rename(old, to: new)
+            }
         },
         Command(
             "modgroup", "Add a member to a group, or remove one",
@@ -92,7 +94,7 @@ package let configureLevel = CommandLevel(
         ) { session, arguments in
             var scores = arguments.words.contains("scores") ? ["--show-scores"] : []
             if !scores.isEmpty || arguments.words.contains("utilization") { scores.append("--show-utilization") }
-            try session.simulate(["--simulate"] + scores)
+            try simulate(["--simulate"] + scores, session)
         },
         Command(
             "get_property", ["get-property"], "Show the value of a cluster option, or list all options",
@@ -103,13 +105,13 @@ package let configureLevel = CommandLevel(
             .checkingOwnArguments,
         Command("commit", "Apply the pending changes to the cluster", usage: ["[force]"]) { session, arguments in
             if arguments.words.contains("force") { session.options.forces = true }
-            if let draft = session.draft { try session.commit(draft, consequences: .confirm) }
-            session.draft = nil
+            if let draft = session.editor.pending { try session.editor.commit(draft, consequences: .confirm) }
+            session.editor.discardPending()
         },
-        Command("refresh", ["revert"], "Discard the pending changes") { session, _ in session.draft = nil },
+        Command("refresh", ["revert"], "Discard the pending changes") { session, _ in session.editor.discardPending() },
         Command("schema", "Show or upgrade the schema version", usage: ["[SCHEMA]"]) { session, arguments in
             if let name = arguments.word(0) { return try session.run(["configure", "upgrade", name]) }
-            session.console.print(try session.currentDraft().base.schemaName ?? "none")
+            session.console.print(try session.editor.draft().base.schemaName ?? "none")
         },
         Command(
             "upgrade", "Upgrade the configuration to a newer schema", usage: ["[SCHEMA] [force]"],
@@ -228,7 +230,7 @@ private func objectCommand(
 ) -> Command {
     Command(name, aliases, summary, usage: [usage], details: details, words: words, takesRawWords: true) {
         session, arguments in
-        try session.addObject([name] + arguments.words)
+        try addObject([name] + arguments.words, session)
     }.checkingOwnArguments
 }
 
@@ -238,91 +240,92 @@ private func optionCommand(_ name: String, _ section: CIBSection, _ summary: Str
         options: [CommandOption("delete", "Remove the named options")], words: [.statement], takesRawWords: true
     ) { session, arguments in
         if arguments.words.isEmpty, section == .clusterOptions { return try showProperties(session, arguments) }
-        guard arguments.has("delete") else { return try session.addObject([name] + arguments.words) }
-        try session.edit(consequences: .show) { draft throws(CommandFailure) in
+        guard arguments.has("delete") else { return try addObject([name] + arguments.words, session) }
+        try session.editor.edit(consequences: .show) { draft throws(CommandFailure) in
             try draft.removeOptions(arguments.words, from: section)
         }
     }
 }
 
-extension Session {
-    /// Parses a configuration statement and adds the object that it defines.
-    fileprivate func addObject(_ words: [String]) throws(CommandFailure) {
-        var statement = try parseStatement(words)
-        try resolveAgent(&statement)
-        try requireAgent(of: statement.element)
-        for text in competingUnitWarnings(AgentReference(of: statement.element)?.competingUnits ?? []) {
-            console.warning(text)
-        }
-        let finished = statement
-        if words.first == "ms" || words.first == "master" {
-            let rest = words.dropFirst().joined(separator: " ")
-            console.warning(
-                "\"ms\" is deprecated; use: clone \(rest)\(rest.contains(" meta ") ? "" : " meta") promotable=true")
-        }
-        // Adding a resource does not disturb running ones, and scripts add hundreds, so skip the simulation.
-        let isHarmless = ["primitive", "rsc_template", "tag"].contains(words.first)
-        try edit(consequences: isHarmless ? .none : .show) { draft throws(CommandFailure) in try draft.add(finished) }
+/// Parses a configuration statement and adds the object that it defines.
+private func addObject(_ words: [String], _ session: Session) throws(CommandFailure) {
+    var statement = try parseStatement(words)
+    try AgentChecks(session).resolveAgent(&statement)
+    try AgentChecks(session).requireAgent(of: statement.element)
+    for text in CompetingUnits(session).warnings(AgentReference(of: statement.element)?.competingUnits ?? []) {
+        session.console.warning(text)
     }
+    let finished = statement
+    if words.first == "ms" || words.first == "master" {
+        let rest = words.dropFirst().joined(separator: " ")
+        session.console.warning(
+            "\"ms\" is deprecated; use: clone \(rest)\(rest.contains(" meta ") ? "" : " meta") promotable=true")
+    }
+    // Adding a resource does not disturb running ones, and scripts add hundreds, so skip the simulation.
+    let isHarmless = ["primitive", "rsc_template", "tag"].contains(words.first)
+    try session.editor.edit(consequences: isHarmless ? .none : .show) { draft throws(CommandFailure) in
+        try draft.add(finished)
+    }
+}
 
-    /// Throws if any of the resources is active in a live cluster, unless `--force` was given.
-    ///
-    /// - Parameter what: The intended action as a past participle, such as `deleted`.
-    func requireStopped(_ ids: [String], for what: String) throws(CommandFailure) {
-        guard !options.forces, try connection().isLive else { return }
-        let status = try self.status()
-        for id in ids {
-            let active = status.resources(named: id).filter(\.isPartlyActive)
-            guard !active.isEmpty else { continue }
-            guard !active.contains(where: { $0.any(\.isBlocked) }) else {
-                throw CommandFailure(
-                    .unsafe, "resource \"\(id)\" cannot be \(what): it failed to stop and may still be running",
-                    advice:
-                        "To retry the stop, run: \(programName) resource cleanup \(id). To proceed anyway, use --force."
-                )
-            }
-            // An unmanaged resource is not affected.
-            guard active.contains(where: { $0.any(\.isManaged) }) else { continue }
+/// Throws if any of the resources is active in a live cluster, unless `--force` was given.
+///
+/// - Parameter what: The intended action as a past participle, such as `deleted`.
+func requireStopped(_ ids: [String], for what: String, _ session: Session) throws(CommandFailure) {
+    guard !session.options.forces, try session.connection().isLive else { return }
+    let status = try session.cluster.status()
+    for id in ids {
+        let active = status.resources(named: id).filter(\.isPartlyActive)
+        guard !active.isEmpty else { continue }
+        guard !active.contains(where: { $0.any(\.isBlocked) }) else {
             throw CommandFailure(
-                .unsafe, "resource \"\(id)\" cannot be \(what) while it is running",
-                advice: "To stop it, run: \(programName) resource stop \(id) --wait. To proceed anyway, use --force."
-            ).inCrmsh("resource \(id) is running, can't \(what.dropLast()) it")
+                .unsafe, "resource \"\(id)\" cannot be \(what): it failed to stop and may still be running",
+                advice:
+                    "To retry the stop, run: \(session.programName) resource cleanup \(id). To proceed anyway, use --force."
+            )
         }
+        // An unmanaged resource is not affected.
+        guard active.contains(where: { $0.any(\.isManaged) }) else { continue }
+        throw CommandFailure(
+            .unsafe, "resource \"\(id)\" cannot be \(what) while it is running",
+            advice:
+                "To stop it, run: \(session.programName) resource stop \(id) --wait. To proceed anyway, use --force."
+        ).inCrmsh("resource \(id) is running, can't \(what.dropLast()) it")
     }
 }
 
 private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
     guard !arguments.words.isEmpty else { throw CommandFailure.usage("configure delete: no objects specified") }
     // Deleting a template also deletes the resources that use it.
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let users = draft.resourceIDs.filter { draft.resource($0)?["template"].map(arguments.words.contains) == true }
     // The members of a deleted group keep running.
     let ending = (arguments.words + users).filter { draft.resource($0)?.name != "group" }
-    try session.requireStopped(ending, for: "deleted")
+    try requireStopped(ending, for: "deleted", session)
     if session.actsAsCrmsh, session.options.forces {
         // crmsh returns only when the resources have stopped.
-        let resources = try ending.flatMap(session.status().resources(named:))
+        let resources = try ending.flatMap(session.cluster.status().resources(named:))
         if resources.contains(where: { $0.isPartlyActive && !$0.any(\.isBlocked) }) { session.options.waits = true }
     }
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         for id in arguments.words {
             // Skip objects that were already deleted as dependents of an earlier one.
             if draft.object(id) == nil, ConfigurationDraft(draft.base).object(id) != nil { continue }
             if draft.object(id) == nil, session.options.forces {
-                session.once("there is no object \(id) to delete", session.console.note)
+                session.console.noteOnce("there is no object \(id) to delete")
                 continue
             }
             try keepMembersStopped(of: id, in: &draft)
             for gone in try draft.delete(id) where !arguments.words.contains(gone) {
-                session.once("also deleting \(gone), which depends on \(id)", session.console.note)
+                session.console.noteOnce("also deleting \(gone), which depends on \(id)")
             }
         }
         // Removing the device from the level would be worse: the remaining devices may not be enough to fence the node.
         for level in draft.configuration.child("fencing-topology")?.children ?? [] {
             for id in arguments.words where level["devices"]?.split(separator: ",").contains(id[...]) == true {
-                session.once(
-                    "a fencing level still refers to \(id) and will fail without it. To fix it, run: \(session.programName) configure edit",
-                    session.console.warning)
+                session.console.warnOnce(
+                    "a fencing level still refers to \(id) and will fail without it. To fix it, run: \(session.programName) configure edit"
+                )
             }
         }
     }
@@ -343,7 +346,7 @@ private func modifyGroup(_ session: Session, _ arguments: Arguments) throws {
     else {
         throw CommandFailure.usage("configure modgroup: expected GROUP add ID [after|before ID], or GROUP remove ID")
     }
-    try session.edit(consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(consequences: .show) { draft throws(CommandFailure) in
         let place = words.count == 5 ? (words[3] == "after", words[4]) : nil
         if words[1] == "add" {
             try draft.addMember(words[2], toGroup: words[0], place)
@@ -361,9 +364,9 @@ private func eraseConfiguration(_ session: Session, _ arguments: Arguments) thro
                 "This command keeps the nodes. To delete a node permanently, run: \(session.programName) node delete NODE"
         )
     }
-    let ids = try session.currentDraft().resourceIDs
-    try session.requireStopped(ids, for: "erased")
-    try session.edit(checks: false, consequences: .confirm) { draft throws(CommandFailure) in draft.erase() }
+    let ids = try session.editor.draft().resourceIDs
+    try requireStopped(ids, for: "erased", session)
+    try session.editor.edit(checks: false, consequences: .confirm) { draft throws(CommandFailure) in draft.erase() }
 }
 
 /// Prints the errors and warnings in a configuration.
@@ -381,7 +384,9 @@ package func verify(_ session: Session, _ draft: ConfigurationDraft) throws {
         }
     }
     let reader = ConfigurationReader(draft.configuration)
-    for text in draft.dlmWarnings + FencingConfiguration(reader).knownProblems + session.agentTraps(in: reader) {
+    for text in draft.dlmWarnings + FencingConfiguration(reader).knownProblems
+        + AgentTraps(session).warnings(in: reader)
+    {
         session.console.warning(text)
     }
     if errors > 0 {

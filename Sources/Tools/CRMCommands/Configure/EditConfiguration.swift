@@ -12,7 +12,7 @@ func saveConfiguration(_ session: Session, _ arguments: Arguments) throws {
     guard let path = words.popLast() else {
         throw CommandFailure.usage("configure save: expected [xml] [ID …] FILE")
     }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let text =
         isXML && words.isEmpty
         ? draft.edited.withoutStatus.formatted() : ObjectText(try select(words, in: draft), draft, isXML, session).text
@@ -29,7 +29,7 @@ func editConfiguration(_ session: Session, _ arguments: Arguments) throws {
     var words = arguments.words
     let isXML = words.first == "xml"
     if isXML { words.removeFirst() }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let present = ObjectText(try select(words, in: draft), draft, isXML, session)
     let directory = try TemporaryDirectory(environment: session.environment)
     defer { directory.remove() }
@@ -60,7 +60,7 @@ func filterConfiguration(_ session: Session, _ arguments: Arguments) throws {
     let program = words.removeFirst()
     let isXML = words.first == "xml"
     if isXML { words.removeFirst() }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let present = ObjectText(try select(words, in: draft), draft, isXML, session, breaksLines: false)
     let directory = try TemporaryDirectory(environment: session.environment)
     defer { directory.remove() }
@@ -100,7 +100,7 @@ private struct ObjectText {
                 .dataError, "\(source) is empty; nothing was changed",
                 advice: "To delete everything, run: \(session.programName) configure erase")
         }
-        try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
+        try session.editor.edit(consequences: .confirm) { draft throws(CommandFailure) in
             draft.replaysSavedState = true
             // Loading merges options into their sets, so clear the sets first to remove deleted options.
             for object in objects where isSetOfOptions(object) { draft.clear(object) }

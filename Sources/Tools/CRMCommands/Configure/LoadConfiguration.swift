@@ -16,7 +16,7 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
     let source = words[1] == "-" ? "standard input" : words[1]
     // A CIB file belongs to no cluster, so it may get any nodes.
     let owned: ClusterOwnedSettings? = if case .file = session.place { nil } else { ClusterOwnedSettings(session) }
-    try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
+    try session.editor.edit(consequences: .confirm) { draft throws(CommandFailure) in
         let original = draft.base.configuration
         if words[0] == "replace" { draft.erase() }
         let present = orderedObjects(of: draft.configuration).filter { $0.section != "nodes" }

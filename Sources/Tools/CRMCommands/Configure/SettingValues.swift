@@ -10,7 +10,7 @@ func setConfiguredValue(_ session: Session, _ arguments: Arguments) throws {
     guard let path = arguments.word(0), let value = arguments.word(1), arguments.words.count == 2 else {
         throw CommandFailure.usage("configure set: expected OBJECT.[OPERATION.][INTERVAL.]NAME VALUE")
     }
-    try session.edit(consequences: .show) { draft throws(CommandFailure) in try draft.set(path, to: value) }
+    try session.editor.edit(consequences: .show) { draft throws(CommandFailure) in try draft.set(path, to: value) }
 }
 
 extension ConfigurationDraft {
@@ -102,7 +102,7 @@ func applyDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
     guard !arguments.words.isEmpty else {
         throw CommandFailure.usage("configure default-timeouts: no resources specified")
     }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let metadata = try arguments.words.map { (id) throws(CommandFailure) in
         let element = try draft.requireResource(id, ofKind: "primitive")
         guard let agent = draft.agent(of: element), let known = session.agents.metadata(of: agent) else {
@@ -111,7 +111,7 @@ func applyDefaultTimeouts(_ session: Session, _ arguments: Arguments) throws {
         }
         return known
     }
-    try session.edit(consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(consequences: .show) { draft throws(CommandFailure) in
         for (id, metadata) in zip(arguments.words, metadata) {
             _ = try draft.requireResource(id, ofKind: "primitive")
             applyTimeouts(of: metadata, for: id, in: &draft.configuration)
@@ -124,7 +124,7 @@ func validateParameters(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0) else {
         throw CommandFailure.usage("configure validate-all: no resource specified")
     }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let element = try draft.requireResource(id, ofKind: "primitive")
     let template = try element["template"].map { (name) throws(CommandFailure) in try draft.requireResource(name) }
     guard let agent = AgentReference(of: template ?? element) else {
@@ -157,7 +157,7 @@ func showProperties(_ session: Session, _ arguments: Arguments) throws {
         // List the legacy names, which existing configurations use.
         return printColumns(table.options.map { $0.names[$0.names.count - 1] }, session.console)
     }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     for name in arguments.words {
         let option = table[name]
         let value = (option?.names ?? [name]).lazy.compactMap(draft.clusterOption).first ?? option?.defaultValue

@@ -9,12 +9,13 @@ internal import XMLTree
 /// Returns the daemon's status, provided that the cluster could start and stop resources on all its nodes now.
 package func requireWorkingCluster(for purpose: String, _ session: Session) throws -> NodeStatus {
     try session.requireCluster(for: purpose)
-    guard !session.isBatch, session.options.confirmTimeout == nil, let activity = try session.connection().activity()
+    guard !session.editor.isBatch, session.options.confirmTimeout == nil,
+        let activity = try session.connection().activity()
     else {
         throw CommandFailure.usage(
             "\(purpose) takes several steps, so it cannot be part of a batch or use --confirm-within")
     }
-    let status = try session.status()
+    let status = try session.cluster.status()
     var obstacles = StatusWarnings(session).obstacles(status, activity)
     if status.summary.options.isInMaintenance {
         obstacles.append("The cluster is in maintenance mode. To end it, run: \(session.programName) maintenance off")

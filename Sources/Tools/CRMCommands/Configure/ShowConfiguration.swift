@@ -11,7 +11,7 @@ func showConfiguration(_ session: Session, _ arguments: Arguments) throws {
     if isXML { words.removeFirst() }
     let hidden = words.filter { $0.hasPrefix("obscure:") }.map { String($0.dropFirst(8)) }
     words.removeAll { $0.hasPrefix("obscure:") }
-    var draft = try session.currentDraft()
+    var draft = try session.editor.draft()
     if !hidden.isEmpty {
         draft.configuration.obscure { name in hidden.contains { fnmatch($0, name, 0) == 0 } }
     }

@@ -23,7 +23,7 @@ package func statementCompletions(_ keyword: String, _ words: [String], _ word: 
         if let place = words.lastIndex(of: "meta") {
             return OptionTable.resourceMeta.completions(of: word, after: words[place...])
         }
-        return ((try? session.currentDraft().resourceIDs) ?? []).filter { !words.contains($0) } + ["meta"]
+        return ((try? session.editor.draft().resourceIDs) ?? []).filter { !words.contains($0) } + ["meta"]
     }
 }
 
@@ -56,7 +56,7 @@ private func bundleCompletions(_ words: [String], _ word: String, _ session: Ses
     let inside = words[(place + 1)...]
     switch words[place] {
     case "primitive" where inside.isEmpty:
-        let draft = try? session.currentDraft()
+        let draft = try? session.editor.draft()
         return draft?.configuration.child("resources")?.children("primitive").compactMap(\.id) ?? []
     case "primitive": return bundleParts
     case "meta": return OptionTable.resourceMeta.completions(of: word, after: inside) + bundleParts
@@ -70,8 +70,8 @@ private func bundleCompletions(_ words: [String], _ word: String, _ session: Ses
 /// Resolves `IPaddr2`, `ocf:heartbeat:IPaddr2` or `@TEMPLATE` to an agent.
 private func agent(named text: String, _ session: Session) -> AgentReference? {
     guard var statement = try? parseStatement(["primitive", "new", text]) else { return nil }
-    try? session.resolveAgent(&statement)
-    return (try? session.currentDraft())?.agent(of: statement.element)
+    try? AgentChecks(session).resolveAgent(&statement)
+    return (try? session.editor.draft())?.agent(of: statement.element)
 }
 
 /// Returns whether any of the words starts with `beginning`, such as `name=`.

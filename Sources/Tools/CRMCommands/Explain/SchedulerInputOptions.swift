@@ -36,7 +36,7 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
         document = try readXMLFile(try pathOfTransition(before: Period.parsePastTime(text), session))
     } else {
         if arguments.has("live") { session.options.place = .cluster }
-        document = try session.currentDraft().edited
+        document = try session.editor.draft().edited
     }
     guard document.name == "cib" else {
         throw CommandFailure(.dataError, "the root element is \"\(document.name)\", expected \"cib\"")
@@ -46,7 +46,7 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
         // Interpret the live CIB as the daemon does. A file is evaluated as it is, because it may come from another
         // cluster manager.
         do throws(CIBFailure) {
-            document = session.liveSnapshot(of: try CIBDocument(document))
+            document = session.cluster.normalizedCIB(of: try CIBDocument(document))
         } catch { throw CommandFailure(error) }
     } else {
         document = CIBDocument.upgradedRoot(of: document)

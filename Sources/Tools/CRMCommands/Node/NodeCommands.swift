@@ -13,7 +13,7 @@ package let nodeLevel = CommandLevel(
     [
         Command("list", ["status"], "List the nodes with their state") { session, arguments in
             if session.servesCrmshScript { return try showNodes(session, arguments) }
-            for node in try session.status().nodes {
+            for node in try session.cluster.status().nodes {
                 let style: TextStyle = node.isOnline && !node.isUnclean ? .green : .red
                 let dc = node.isController ? " (DC)" : ""
                 session.console.print(
@@ -59,7 +59,7 @@ package let nodeLevel = CommandLevel(
             run: deleteNode),
         Command("server", "Show the host name or address of nodes", usage: ["[NODE …]"], words: [.node]) {
             session, arguments in
-            let draft = try session.currentDraft()
+            let draft = try session.editor.draft()
             for name in arguments.words.isEmpty ? draft.nodeNames : arguments.words {
                 session.console.print(draft.serverName(of: try draft.requireNode(name)))
             }
@@ -73,8 +73,8 @@ private func localNode(_ session: Session) throws -> String {
 }
 
 private func showNodes(_ session: Session, _ arguments: Arguments) throws {
-    let draft = try session.currentDraft()
-    let offline = try session.status(of: draft.base).nodes.filter { !$0.isOnline }.map(\.name)
+    let draft = try session.editor.draft()
+    let offline = try session.cluster.status(of: draft.base).nodes.filter { !$0.isOnline }.map(\.name)
     for name in arguments.words.isEmpty ? draft.nodeNames : arguments.words {
         let node = try draft.requireNode(name)
         let (name, id) = (node["uname"] ?? name, node.id ?? "")
@@ -92,7 +92,7 @@ private func setStandby(_ isStandby: Bool, _ session: Session, _ arguments: Argu
         lifetime = given
         names.removeLast()
     }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     if arguments.has("all") { names = draft.nodeNames }
     if names.isEmpty { names = [try localNode(session)] }
     names = try names.map { (name) throws(CommandFailure) in try draft.requireNode(name)["uname"] ?? name }
@@ -103,21 +103,21 @@ private func setStandby(_ isStandby: Bool, _ session: Session, _ arguments: Argu
 private func setStandby(
     _ isStandby: Bool, of names: [String], _ lifetime: NodeAttributeChange.Lifetime, _ session: Session
 ) throws {
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     if lifetime == .reboot {
-        try session.reportImpact(names.map { ($0, "standby", isStandby ? "on" : nil) }, in: draft)
+        try session.impact.report(names.map { ($0, "standby", isStandby ? "on" : nil) }, in: draft)
         for name in names {
             try session.connection().setAttribute(
                 node: name, name: "standby", value: isStandby ? "on" : nil, lifetime: .reboot)
         }
-        return try session.waitIfAsked()
+        return try session.wait.ifAsked()
     }
     // Remove any transient standby attribute, which would override the permanent one.
-    for attribute in try session.transientAttributes(node: nil)
+    for attribute in try session.nodes.transientAttributes(node: nil)
     where attribute.name == "standby" && names.contains(attribute.node) {
         try session.connection().setAttribute(node: attribute.node, name: "standby", value: nil, lifetime: .reboot)
     }
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         for name in names {
             try draft.setValue("standby", isStandby ? "on" : "off", in: "instance_attributes", ofNode: name)
         }
@@ -126,13 +126,14 @@ private func setStandby(
 
 private func setMaintenance(_ isOn: Bool, _ session: Session, _ arguments: Arguments) throws {
     let word = try arguments.word(0) ?? localNode(session)
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let name = try draft.requireNode(word)["uname"] ?? word
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         try draft.setValue("maintenance", isOn ? "true" : "off", in: "instance_attributes", ofNode: name)
     }
     guard isOn else { return }
-    let running = try session.status(of: draft.base).nodes.first { $0.name == name }?.running.map(\.name).uniqued ?? []
+    let running =
+        try session.cluster.status(of: draft.base).nodes.first { $0.name == name }?.running.map(\.name).uniqued ?? []
     session.console.note(
         "node \(name) is in maintenance mode"
             + (running.isEmpty
@@ -144,7 +145,7 @@ private func setMaintenance(_ isOn: Bool, _ session: Session, _ arguments: Argum
 
 private func fenceNode(_ session: Session, _ arguments: Arguments) throws {
     guard let word = arguments.word(0) else { throw CommandFailure.usage("node fence: no node specified") }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let name = try draft.requireNode(word)["uname"] ?? word
     let action = arguments.word(1) ?? draft.clusterOption("stonith-action") ?? "reboot"
     guard let known = FencingAction(rawValue: action) else {
@@ -158,7 +159,7 @@ private func fenceNode(_ session: Session, _ arguments: Arguments) throws {
 
 private func clearNode(_ session: Session, _ arguments: Arguments) throws {
     guard let word = arguments.word(0) else { throw CommandFailure.usage("node clearstate: no node specified") }
-    let name = try session.currentDraft().requireNode(word)["uname"] ?? word
+    let name = try session.editor.draft().requireNode(word)["uname"] ?? word
     try session.requireCluster(for: "confirming that a node is down")
     let activity = try session.connection().activity()
     guard activity?.members.contains(name) != true else {
@@ -179,7 +180,7 @@ private func nodeValueCommand(_ name: String, _ setName: String, _ what: String)
         words: [.node, .choice(["set", "show", "delete"])]
     ) { session, arguments in
         if let node = arguments.word(0) {
-            let draft = try session.currentDraft()
+            let draft = try session.editor.draft()
             do throws(CommandFailure) { _ = try draft.requireNode(node) } catch {
                 throw error.inCrmsh("Could not map name=\(node) to a UUID")
             }
@@ -199,15 +200,15 @@ private func changeTransientAttribute(_ session: Session, _ arguments: Arguments
         throw CommandFailure.usage(
             "node status-attr: expected NODE set NAME VALUE, NODE show [NAME] or NODE delete NAME")
     }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let node = try draft.requireNode(words[0])
     let name = node["uname"] ?? words[0]
     switch (words[1], words.count) {
     case ("set", 4):
-        try session.reportImpact([(name, words[2], words[3])], in: draft)
+        try session.impact.report([(name, words[2], words[3])], in: draft)
         try session.connection().setAttribute(node: name, name: words[2], value: words[3], lifetime: .reboot)
     case ("delete", 3):
-        try session.reportImpact([(name, words[2], nil)], in: draft)
+        try session.impact.report([(name, words[2], nil)], in: draft)
         try session.connection().setAttribute(node: name, name: words[2], value: nil, lifetime: .reboot)
     case ("show", 2), ("show", 3):
         let states = draft.base.status.children("node_state").filter { $0.id == node.id }
@@ -225,12 +226,12 @@ private func changeTransientAttribute(_ session: Session, _ arguments: Arguments
         }
     default: throw CommandFailure.usage("node status-attr: expected set NAME VALUE, show [NAME] or delete NAME")
     }
-    try session.waitIfAsked()
+    try session.wait.ifAsked()
 }
 
 private func deleteNode(_ session: Session, _ arguments: Arguments) throws {
     guard let word = arguments.word(0) else { throw CommandFailure.usage("node delete: no node specified") }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     // The OpenStack charm compares the whole output with this message.
     guard (try? draft.requireNode(word)) != nil else {
         throw CommandFailure.noSuchObject("node \(word) not found in the CIB")
@@ -250,7 +251,7 @@ extension ConfigurationDraft {
 package func removeNode(_ name: String, _ session: Session, isForced: Bool) throws(CommandFailure) {
     let document = try session.connection().document()
     let element = try ConfigurationDraft(document).requireNode(name)
-    let condition = try session.status(of: document).nodes.first { $0.id == element.id }
+    let condition = try session.cluster.status(of: document).nodes.first { $0.id == element.id }
     guard condition?.isOnline != true || isForced else {
         throw CommandFailure(
             .unsafe, "cannot delete node \"\(name)\" while it is online",

@@ -35,7 +35,7 @@ package let crmFailcountProgram = Command(
     guard isDeletion || arguments.has("query") || arguments.has("get-value") else {
         throw CommandFailure.usage("no command specified: use --query or --delete")
     }
-    let node = try session.attributeTarget(arguments.value("node") ?? arguments.value("uname"))
+    let node = try session.nodes.attributeTarget(arguments.value("node") ?? arguments.value("uname"))
     if isDeletion {
         try session.connection().perform(.cleanup(resource: resource, node: node))
         session.console.print("Cleaned up \(resource) on \(node)")
@@ -47,7 +47,7 @@ package let crmFailcountProgram = Command(
         count.name(resource: resource, operation: $0, milliseconds: interval.milliseconds)
     }
     var sum = Score.zero
-    for attribute in try session.transientAttributes(node: node)
+    for attribute in try session.nodes.transientAttributes(node: node)
     where exact.map({ $0 == attribute.name }) ?? count.matches(attribute.name, resource: resource) {
         sum += max(.zero, Score(parsing: attribute.value) ?? .zero)
     }

@@ -14,30 +14,30 @@ internal import XMLTree
 package func clearHistory(
     _ kind: HistoryKind, _ session: Session, resource: String?, node: String?, onlyThis: Bool
 ) throws -> [String] {
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let resource = onlyThis || session.options.forces ? resource : resource.map(draft.outermost)
     if let resource {
         // A deleted resource may still have history, so reject only IDs that are completely unknown.
         if draft.resource(resource) == nil,
-            try session.status(of: draft.base, withDetails: true).agents[resource] == nil
+            try session.cluster.status(of: draft.base, withDetails: true).agents[resource] == nil
         {
             _ = try draft.requireResource(resource)
         }
     }
     let node = try node.flatMap { (node) throws(CommandFailure) in try draft.requireNode(node)["uname"] }
-    let report = cleanupReport(kind, resource: resource, node: node, draft, try session.status(of: draft.base))
+    let report = cleanupReport(kind, resource: resource, node: node, draft, try session.cluster.status(of: draft.base))
     try reportCleanupImpact(of: resource, on: node, draft, session)
     try session.connection().perform(kind.request(resource: resource, node: node))
     if session.options.waits {
-        try session.waitIfAsked()
+        try session.wait.ifAsked()
     } else if try session.connection().isLive {
         // Resource states are unknown until the probes finish. Wait briefly, so that the next command shows their
         // results.
         session.facilities.pause(.milliseconds(100))
-        _ = session.activity(within: 3, where: \.isSettled)
+        _ = session.wait.forActivity(within: 3, where: \.isSettled)
     }
     guard let resource else { return report }
-    for instance in try session.status().resources(named: resource) {
+    for instance in try session.cluster.status().resources(named: resource) {
         guard let node = instance.lock?.node else { continue }
         session.console.note("'\(instance.id)' is locked to node \(node) due to shutdown")
     }

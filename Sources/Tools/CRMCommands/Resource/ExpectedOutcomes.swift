@@ -14,12 +14,12 @@ struct ExpectedOutcomes {
 
     init(_ session: Session) throws(CommandFailure) {
         let document = try session.connection().document()
-        (self.session, snapshot, draft) = (session, try session.clusterSnapshot(of: document), .init(document))
+        (self.session, snapshot, draft) = (session, try session.cluster.snapshot(of: document), .init(document))
     }
 
     /// Returns `nil` unless the command has waited for a live cluster. Pacemaker's tools only wait.
     static func afterWaiting(_ session: Session) throws(CommandFailure) -> ExpectedOutcomes? {
-        guard session.options.waits, session.commandLine.isEmpty, try session.connection().isLive else { return nil }
+        guard session.options.waits, !session.isPacemakerTool, try session.connection().isLive else { return nil }
         return try ExpectedOutcomes(session)
     }
 

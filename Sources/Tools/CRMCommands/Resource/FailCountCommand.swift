@@ -18,7 +18,7 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure.usage(
             "resource failcount: unknown subcommand \"\(words[1])\", expected \(list(verbs, last: "or"))")
     }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     _ = try draft.requireResource(words[0])
     let node = try draft.requireNode(words[2])["uname"] ?? words[2]
     if words[1] == "delete" { try reportCleanupImpact(of: words[0], on: node, draft, session) }
@@ -28,13 +28,13 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
             request.set(name, value)
         }
         try crmFailcountProgram.run(session, request)
-        return try session.waitIfAsked()
+        return try session.wait.ifAsked()
     }
     guard words[3] == "INFINITY" || UInt32(words[3]) != nil else {
         throw CommandFailure.usage("resource failcount: invalid value \"\(words[3])\", expected a number or INFINITY")
     }
     let prefix = FailureAttribute.count.prefix(resource: words[0])
-    var names = try session.transientAttributes(node: node).map(\.name).filter { $0.hasPrefix(prefix) }
+    var names = try session.nodes.transientAttributes(node: node).map(\.name).filter { $0.hasPrefix(prefix) }
     if words.count > 4 {
         let wanted = words.count > 5 ? Duration(intervalText: words[5]) : .zero
         guard let wanted else {
@@ -52,16 +52,16 @@ func manageFailCount(_ session: Session, _ arguments: Arguments) throws {
             "resource failcount: \(words[0]) has \(names.isEmpty ? "no fail count" : "\(names.count) fail counts") on \(node); "
                 + "specify the operation, for example: … set \(node) \(words[3]) monitor 10")
     }
-    try session.reportImpact(names.map { (node, $0, value) }, in: draft)
+    try session.impact.report(names.map { (node, $0, value) }, in: draft)
     for name in names { try session.connection().setAttribute(node: node, name: name, value: value, lifetime: .reboot) }
-    try session.waitIfAsked()
+    try session.wait.ifAsked()
 }
 
 /// Tells the user which resources will stop or move when fail counts are cleared. A `nil` resource means all
 /// resources; a `nil` node means all nodes.
 func reportCleanupImpact(of resource: String?, on node: String?, _ draft: ConfigurationDraft, _ session: Session) throws
 {
-    guard session.commandLine.isEmpty, try session.connection().isLive else { return }
+    guard !session.isPacemakerTool, try session.connection().isLive else { return }
     var prefixes = [FailureAttribute.count.prefix]
     if let resource {
         prefixes = []
@@ -69,9 +69,9 @@ func reportCleanupImpact(of resource: String?, on node: String?, _ draft: Config
             if isResource($0), let id = $0.id { prefixes.append(FailureAttribute.count.prefix(resource: id)) }
         }
     }
-    let counts = try session.transientAttributes(node: node).filter { count in
+    let counts = try session.nodes.transientAttributes(node: node).filter { count in
         draft.nodeNames.contains(count.node) && prefixes.contains { count.name.hasPrefix($0) }
     }
     guard !counts.isEmpty else { return }
-    try session.reportImpact(counts.map { ($0.node, $0.name, nil) }, in: draft)
+    try session.impact.report(counts.map { ($0.node, $0.name, nil) }, in: draft)
 }

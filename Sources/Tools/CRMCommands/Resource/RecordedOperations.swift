@@ -11,7 +11,7 @@ func listOperations(_ session: Session, _ arguments: Arguments) throws {
     let (resource, node) = (arguments.word(0), arguments.word(1))
     let document = try session.connection().document()
     let draft = ConfigurationDraft(document)
-    let status = try session.status(of: document)
+    let status = try session.cluster.status(of: document)
     if let resource, status.resources(named: resource).isEmpty { _ = try draft.requireResource(resource) }
     let name = try node.map { (word) throws(CommandFailure) in try draft.requireNode(word)["uname"] ?? word }
     let wanted = resource.map { status.resources(named: $0).flatMap(\.instances) }

@@ -82,7 +82,7 @@ package let resourceLevel = CommandLevel(
             words: [.resource, .node], run: listOperations),
         resourceLogCommand, resourceSyncCommand,
         Command("scores", "Show allocation scores, as crm_simulate does") { session, _ in
-            try session.simulate(["--show-scores", "--show-utilization"])
+            try simulate(["--show-scores", "--show-utilization"], session)
         },
         Command(
             "trace", "Enable tracing of a resource's agent",
@@ -134,7 +134,7 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
     try requireWords(arguments, session, "RESOURCE …")
     if ["Promoted", "Unpromoted"].contains(role) {
         for id in arguments.words {
-            let draft = try session.currentDraft()
+            let draft = try session.editor.draft()
             let element = try draft.requireResource(draft.resolveTargets([id]).first ?? id)
             guard ["clone", "master"].contains(element.name) else {
                 throw CommandFailure(.configuration, "\"\(id)\" is a \(element.name), expected a promotable clone")
@@ -143,7 +143,7 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
     }
     let verbs = ["Stopped": "stopped", "Promoted": "promoted", "Unpromoted": "demoted"]
     let obstacle = try verbs[role].flatMap { (verb) throws(CommandFailure) in
-        try session.unmanaged(arguments.words, for: verb)
+        try unmanaged(arguments.words, for: verb, session)
     }
     try setMeta("target-role", role, session, arguments.words)
     if let obstacle {
@@ -159,10 +159,10 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
 /// Sets a meta attribute on the target resources, and removes it from their children.
 private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids: [String]) throws {
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
-    let resources = try session.currentDraft().resolveTargets(ids)
+    let resources = try session.editor.draft().resolveTargets(ids)
     // The effect of `target-role` on the targets is obvious, but managing a resource again can have any effect.
     let consequences: ImpactNotice = name == "target-role" ? .reportedIfOthersAffected(resources) : .show
-    try session.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
+    try session.editor.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
         for id in resources {
             try draft.setValue(name, value, in: "meta_attributes", ofResource: id)
             let inner = try draft.requireResource(id)
@@ -175,7 +175,7 @@ private func requireWords(_ arguments: Arguments, _ session: Session, _ expected
     if arguments.words.isEmpty {
         throw .usage(
             "no resource specified, expected \(expected)",
-            advice: "Resources: " + (try session.currentDraft().resourceIDs.joined(separator: ", ")))
+            advice: "Resources: " + (try session.editor.draft().resourceIDs.joined(separator: ", ")))
     }
 }
 
@@ -202,10 +202,10 @@ package func restartResources(_ ids: [String], _ session: Session, restoresTarge
     guard try session.connection().isLive else {
         throw CommandFailure(.unavailable, "restarting a resource requires a running cluster, not a CIB file")
     }
-    if let obstacle = try session.unmanaged(ids, for: "restarted") { throw obstacle }
-    let roles = restoresTargetRole ? try session.currentDraft().targetRoles(of: ids) : nil
+    if let obstacle = try unmanaged(ids, for: "restarted", session) { throw obstacle }
+    let roles = restoresTargetRole ? try session.editor.draft().targetRoles(of: ids) : nil
     func runningMembers() throws -> [String] {
-        try ids.flatMap(session.currentDraft().expandTag).flatMap(session.status().resources(named:))
+        try ids.flatMap(session.editor.draft().expandTag).flatMap(session.cluster.status().resources(named:))
             .flatMap(\.instances).filter(\.isPartlyActive).map(\.configuredID)
     }
     let running = try runningMembers()
@@ -221,8 +221,8 @@ package func restartResources(_ ids: [String], _ session: Session, restoresTarge
     }
     do { try start(ids, roles, session) } catch {
         // If `target-role` was restored and only the start is incomplete, report the error unchanged.
-        session.invalidateCachedCIB()
-        if let draft = try? session.currentDraft(), !draft.isAnyStopped(ids) { throw error }
+        session.editor.invalidateCachedCIB()
+        if let draft = try? session.editor.draft(), !draft.isAnyStopped(ids) { throw error }
         throw restoreAfterFailedRestart(after: error, ids, roles, session)
     }
     // Another resource may have displaced a member in the meantime.
@@ -234,8 +234,8 @@ package func restartResources(_ ids: [String], _ session: Session, restoresTarge
 /// - Parameter roles: The previous `target-role` of each resource and its children, or `nil` to use `Started` for all.
 private func start(_ ids: [String], _ roles: [String: String]?, _ session: Session) throws {
     guard let roles else { return try setMeta("target-role", "Started", session, ids) }
-    session.invalidateCachedCIB()
-    try session.edit(checks: false) { draft throws(CommandFailure) in
+    session.editor.invalidateCachedCIB()
+    try session.editor.edit(checks: false) { draft throws(CommandFailure) in
         for id in draft.resolveTargets(ids) where roles[id] == nil {
             try draft.setValue("target-role", nil, in: "meta_attributes", ofResource: id)
         }

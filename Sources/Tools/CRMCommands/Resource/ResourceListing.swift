@@ -10,14 +10,14 @@ func listResources(_ session: Session, _ arguments: Arguments) throws {
     var view = StatusView(session.console)
     view.sections = .resources
     view.showsInactive = true
-    let status = try session.status(of: session.currentDraft().base)
+    let status = try session.cluster.status(of: session.editor.draft().base)
     let text = statusText(status, view, now: session.facilities.now())
     session.console.write(text.split(separator: "\n").dropFirst().joined(separator: "\n") + "\n")
 }
 
 func locateResources(_ session: Session, _ arguments: Arguments) throws {
-    let draft = try session.currentDraft()
-    let status = try session.status(of: draft.base)
+    let draft = try session.editor.draft()
+    let status = try session.cluster.status(of: draft.base)
     let ids = arguments.words.isEmpty ? status.instances.filter { !$0.isImplied }.map(\.name).uniqued : arguments.words
     for id in ids {
         if status.resources(named: id).isEmpty {
@@ -67,7 +67,7 @@ extension ClusterStatus {
 func showConstraints(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0) else { throw CommandFailure.usage("resource constraints: no resource specified") }
     if session.servesCrmshScript { return try session.run(["crm_resource", "--constraints", "--resource", id]) }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     _ = try draft.requireResource(id)
     let text = session.configurationText(of: draft.configuration)
     for element in draft.configuration.child("constraints")?.children ?? [] {
@@ -155,25 +155,25 @@ func runValueCommand(
     switch (words[1], words.count) {
     case ("set", 4):
         var present: NameValue?
-        try session.edit(checks: checks, consequences: .show) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: checks, consequences: .show) { draft throws(CommandFailure) in
             try set(&draft, words[0], words[2], words[3])
             present = try values(draft, words[0]).first { $0.name == words[2] }
         }
         if let text = present.flatMap({ wording.set(words[0], $0) }) { session.console.print(text) }
     case ("delete", 3), ("unset", 3):
-        let present = try values(session.currentDraft(), words[0])
+        let present = try values(session.editor.draft(), words[0])
         // Deleting an unset value succeeds, because scripts delete values without checking first.
         guard let pair = present.first(where: { $0.name == words[2] }) else {
             return session.console.note("\"\(words[2])\" is not set for \(words[0])")
         }
-        try session.edit(checks: checks, consequences: .show) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: checks, consequences: .show) { draft throws(CommandFailure) in
             try set(&draft, words[0], words[2], nil)
         }
         if let text = wording.deleted(words[0], pair) { session.console.print(text) }
     case ("show", 2):
-        for pair in try values(session.currentDraft(), words[0]) { session.console.print("\(pair.name)=\(pair.value)") }
+        for pair in try values(session.editor.draft(), words[0]) { session.console.print("\(pair.name)=\(pair.value)") }
     case ("show", 3):
-        let present = try values(session.currentDraft(), words[0])
+        let present = try values(session.editor.draft(), words[0])
         guard let pair = present.first(where: { $0.name == words[2] }) else {
             let absence = CommandFailure.noSuchObject(
                 "\"\(words[2])\" is not set for \(words[0])",

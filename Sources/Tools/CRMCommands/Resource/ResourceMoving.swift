@@ -22,7 +22,7 @@ private struct MoveRequest {
     var end: String { lifetime.map { "for \($0), or until you run" } ?? "until you run" }
 
     init(_ session: Session, _ arguments: Arguments) throws(CommandFailure) {
-        let draft = try session.currentDraft()
+        let draft = try session.editor.draft()
         var words = arguments.words.filter { $0 != "force" }
         guard !words.isEmpty else { throw .usage("no resource specified, expected RESOURCE [NODE] [LIFETIME] [force]") }
         forces = session.options.forces || arguments.words.contains("force")
@@ -43,13 +43,13 @@ private struct MoveRequest {
 
 package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try MoveRequest(session, arguments)
-    let status = try session.status(of: session.currentDraft().base)
+    let status = try session.cluster.status(of: session.editor.draft().base)
     guard let node = request.node else {
         try ban(request, session)
         try ExpectedOutcomes.afterWaiting(session)?.requireMoved(request.resource, to: nil, from: status)
         return session.confirmToScript("Move constraint created for \(request.resource)")
     }
-    let database = try DatabaseOverview.all(in: try session.currentDraft().base.root, session).first {
+    let database = try DatabaseOverview.all(in: try session.editor.draft().base.root, session).first {
         $0.answers(to: request.resource)
     }
     if let database, !request.forces { try requireCaughtUp(node, in: database) }
@@ -58,7 +58,7 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     if moveSources == [node], !request.forces {
         session.console.note("resource \(request.resource) is already running on \(node)")
     }
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         draft.removeMoves(of: request.resource, onNode: nil, preferencesOnly: true)
         draft.removeMoves(of: request.resource, onNode: node, preferencesOnly: false)
         // With force, also ban the current node, but only if the resource is running on exactly one. A ban would stop
@@ -102,7 +102,7 @@ package func banResource(_ session: Session, _ arguments: Arguments) throws {
 }
 
 private func ban(_ request: MoveRequest, _ session: Session) throws {
-    let status = try session.status(of: session.currentDraft().base)
+    let status = try session.cluster.status(of: session.editor.draft().base)
     let present = status.places(of: request.resource).map(\.node).uniqued
     let moveSources =
         present.count == 1 ? present : status.moveSources(of: request.resource, isPromoted: request.isPromoted)
@@ -115,10 +115,10 @@ private func ban(_ request: MoveRequest, _ session: Session) throws {
                 : "resource \(request.resource) is running on \(list(nodes, last: "and")); specify the node to ban it from"
         )
     }
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         try draft.addMove(request, node: node, isBan: true, session)
         // `crm_resource` skips this safety check, as it does in Pacemaker.
-        guard !request.forces, session.commandLine.isEmpty, draft.isChanged else { return }
+        guard !request.forces, !session.isPacemakerTool, draft.isChanged else { return }
         guard try !draft.leavesAllowedNode(for: request.resource, present, session) else { return }
         let resource = "\(session.programName) resource"
         throw CommandFailure(
@@ -134,11 +134,11 @@ private func ban(_ request: MoveRequest, _ session: Session) throws {
 
 package func clearResource(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0) else { throw CommandFailure.usage("resource clear: no resource specified") }
-    _ = try session.currentDraft().requireResource(id)
+    _ = try session.editor.draft().requireResource(id)
     let node = arguments.word(1)
     var isInForce = false
     let now = arguments.has("expired") ? session.facilities.now() : nil
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         draft.removeMoves(of: id, onNode: node, preferencesOnly: false, expiredBy: now)
         // With force, the node restricts only which bans are removed.
         if arguments.has("force"), now == nil { draft.removeMoves(of: id, onNode: nil, preferencesOnly: true) }
@@ -164,7 +164,7 @@ package func restartInstance(of id: String, on node: String, _ session: Session)
         try? clearResource(session, place)
         throw error
     }
-    session.invalidateCachedCIB()
+    session.editor.invalidateCachedCIB()
     try clearResource(session, place)
 }
 
@@ -180,12 +180,12 @@ extension ConfigurationDraft {
             $0["rsc"] == id && $0["score"] == "-INFINITY" && ["Started", nil].contains($0["role"])
         }
         // Remote nodes may have no entry in the `nodes` section.
-        let nodes = try session.status(of: base).nodes.map(\.name) + nodeNames
+        let nodes = try session.cluster.status(of: base).nodes.map(\.name) + nodeNames
         guard !Set(nodes).subtracting(banned?.compactMap { $0["node"] } ?? []).isEmpty else { return false }
         guard try session.connection().isLive, !present.isEmpty else { return true }
         let edited: CIBDocument
         do { edited = try CIBDocument(self.edited) } catch { throw CommandFailure(error) }
-        let stops = try session.consequences(of: edited, insteadOf: base).stops
+        let stops = try session.impact.consequences(of: edited, insteadOf: base).stops
         var left: Set<String> = []
         resource(id)?.forEachDescendant { left.formUnion(stops[$0.id ?? ""] ?? []) }
         return !left.isSuperset(of: present)

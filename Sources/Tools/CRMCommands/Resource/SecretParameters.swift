@@ -14,7 +14,7 @@ package func runSecretCommand(_ words: [String], usesCIB: Bool = true, _ session
         throw CommandFailure.usage(
             "expected {set|get|check|stash|unstash|delete} RESOURCE PARAMETER, or sync")
     }
-    if verb != "get", verb != "check" { try session.refuseConfirmWithin(of: "changes to secrets") }
+    if verb != "get", verb != "check" { try session.options.refuseConfirmWithin(of: "changes to secrets") }
     let parameter = SecretParameter(session: session, resource: words[1], name: words[2], usesCIB: usesCIB)
     switch verb {
     case "set": try parameter.set(words.count == 4 ? words[3] : session.console.readSecret(prompt: "Secret: ") ?? "")
@@ -36,7 +36,7 @@ private struct SecretParameter {
     /// Returns the parameter's value in the CIB, or `nil` if it is not set or the CIB is not used.
     private func configured() throws(CommandFailure) -> String? {
         guard usesCIB else { return nil }
-        return try session.currentDraft().requireResource(resource).values(in: "instance_attributes").first {
+        return try session.editor.draft().requireResource(resource).values(in: "instance_attributes").first {
             $0.name == name
         }?.value
     }
@@ -44,7 +44,7 @@ private struct SecretParameter {
     /// Sets the value in the CIB. This changes the resource's definition, so a running resource is restarted.
     private func configure(_ value: String?) throws(CommandFailure) {
         guard usesCIB else { return }
-        try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
             try draft.setValue(name, value, in: "instance_attributes", ofResource: resource)
         }
     }
@@ -74,8 +74,8 @@ private struct SecretParameter {
 
     func set(_ value: String) throws(CommandFailure) {
         if let present = try configured(), present != Secret.placeholder, present != value {
-            let program = session.commandLine.isEmpty ? "\(session.programName) resource secret" : "cibsecret"
-            let words = session.commandLine.isEmpty ? "\(resource) stash" : "stash \(resource)"
+            let program = !session.isPacemakerTool ? "\(session.programName) resource secret" : "cibsecret"
+            let words = !session.isPacemakerTool ? "\(resource) stash" : "stash \(resource)"
             throw CommandFailure(
                 .configuration, "parameter \(name) of \(resource) already has a different plain-text value in the CIB",
                 advice: "Convert it to a secret before setting a new value. Run: \(program) \(words) \(name)")

@@ -34,10 +34,10 @@ private func reloadService(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0), arguments.words.count <= 2 else {
         throw CommandFailure.usage("resource reload: expected RESOURCE [NODE]")
     }
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     _ = try draft.requireResource(id)
     let only = try arguments.word(1).flatMap { try draft.requireNode($0)["uname"] }
-    let status = try session.status()
+    let status = try session.cluster.status()
     let instances = status.resources(named: id).flatMap(\.instances)
     if case let names = instances.map(\.configuredID).uniqued, names.count > 1 {
         throw CommandFailure.usage(
@@ -69,7 +69,7 @@ private func runUnmanaged(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0), let program = arguments.word(1) else {
         throw CommandFailure.usage("resource run-unmanaged: expected RESOURCE COMMAND [ARGUMENT …]")
     }
-    guard try session.connection().isLive, !session.isBatch else {
+    guard try session.connection().isLive, !session.editor.isBatch else {
         throw CommandFailure(.unavailable, "resource run-unmanaged requires a running cluster and no pending changes")
     }
     let maintenance = try TemporaryMaintenance(of: id, session)
@@ -106,7 +106,7 @@ private struct TemporaryMaintenance {
     private var nodes: [String: [String]] = [:]
 
     init(of id: String, _ session: Session) throws(CommandFailure) {
-        let (draft, status) = (try session.currentDraft(), try session.status())
+        let (draft, status) = (try session.editor.draft(), try session.cluster.status())
         self.session = session
         func setting(of part: XMLElement) -> String? {
             part.values(in: "meta_attributes").first { $0.name == "maintenance" }?.value
@@ -140,19 +140,19 @@ private struct TemporaryMaintenance {
     /// Returns when no action on the resource is running, and its monitors have been canceled.
     func begin() throws(CommandFailure) {
         guard !targets.isEmpty else { return }
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             for id in targets {
                 try draft.setValue("maintenance", "true", in: "meta_attributes", ofResource: id)
                 try draft.removeMetaFromChildren(try draft.requireResource(id), "maintenance")
             }
         }
-        try session.waitUntilIdle(advice: "The command was not run", or: isBusyElsewhere)
+        try session.wait.untilIdle(advice: "The command was not run", or: isBusyElsewhere)
     }
 
     func end() throws(CommandFailure) {
         guard !targets.isEmpty else { return }
         do throws(CommandFailure) {
-            session.invalidateCachedCIB()
+            session.editor.invalidateCachedCIB()
             let local = try session.connection().activity()?.node
             for id in targets {
                 let places: [String?] = nodes[id] ?? []
@@ -161,9 +161,9 @@ private struct TemporaryMaintenance {
                 }
             }
             // The scheduler waits for unfinished probes in any case.
-            try? session.waitUntilIdle(advice: "", or: isBusyElsewhere)
-            session.invalidateCachedCIB()
-            try session.edit(checks: false) { draft throws(CommandFailure) in
+            try? session.wait.untilIdle(advice: "", or: isBusyElsewhere)
+            session.editor.invalidateCachedCIB()
+            try session.editor.edit(checks: false) { draft throws(CommandFailure) in
                 for id in Set(targets).union(previous.keys).sorted() where draft.resource(id) != nil {
                     try draft.setValue("maintenance", previous[id], in: "meta_attributes", ofResource: id)
                 }
@@ -182,9 +182,9 @@ private struct TemporaryMaintenance {
 
     /// Waits for the cluster, and throws if a resource that was running before is not running now.
     func requireRunningAgain() throws(CommandFailure) {
-        try session.waitUntilIdle(advice: "To check progress, run: \(session.programName) status") { activity in
-            session.invalidateCachedCIB()
-            guard isBusyElsewhere(activity), let status = try? session.status() else { return false }
+        try session.wait.untilIdle(advice: "To check progress, run: \(session.programName) status") { activity in
+            session.editor.invalidateCachedCIB()
+            guard isBusyElsewhere(activity), let status = try? session.cluster.status() else { return false }
             return wereRunning.allSatisfy { status.resources(named: $0).contains(where: \.isPartlyActive) }
         }
         try ExpectedOutcomes(session).requireRunning(wereRunning)

@@ -39,7 +39,7 @@ struct TraceRequest {
 
 func traceResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try TraceRequest(arguments.words, usage: "RESOURCE [OPERATION [INTERVAL] [DIRECTORY]]")
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let agent = draft.agent(of: try draft.requireResource(request.resource, ofKind: "primitive"))
     if let agent, !session.options.forces, session.agents.writesTraces(agent) == false {
         throw CommandFailure(
@@ -47,7 +47,7 @@ func traceResource(_ session: Session, _ arguments: Arguments) throws {
             advice: "Nothing was changed. To enable tracing anyway, use --force.")
     }
     // This reports any resources that the change restarts.
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
         try request.enable(in: &draft)
     }
     let what = request.resource + (request.operation.map { ":" + $0 } ?? "")
@@ -57,8 +57,10 @@ func traceResource(_ session: Session, _ arguments: Arguments) throws {
 
 func untraceResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try TraceRequest(arguments.words, usage: "RESOURCE [OPERATION [INTERVAL]]")
-    _ = try session.currentDraft().requireResource(request.resource, ofKind: "primitive")
-    try session.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in request.disable(in: &draft) }
+    _ = try session.editor.draft().requireResource(request.resource, ofKind: "primitive")
+    try session.editor.edit(checks: false, consequences: .show) { draft throws(CommandFailure) in
+        request.disable(in: &draft)
+    }
     session.console.note(
         "Stop tracing \(request.resource)" + (request.operation.map { " for operation \($0)" } ?? ""))
 }

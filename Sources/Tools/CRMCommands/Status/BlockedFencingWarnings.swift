@@ -26,7 +26,7 @@ struct BlockedFencingWarnings {
                 && (node.kind == .member && !node.isOnline || isAwaited && includesPending)
         }
         guard !unclean.isEmpty, let events = try? session.connection().fencing(),
-            let present = try? session.clusterSnapshot(of: session.connection().document())
+            let present = try? session.cluster.snapshot(of: session.connection().document())
         else { return [] }
         return unclean.compactMap { node in
             let last = events.last { $0.target == node.name && $0.completed != nil }

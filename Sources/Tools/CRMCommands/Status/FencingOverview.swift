@@ -58,14 +58,14 @@ package struct FencingOverview {
     package private(set) var advice: String?
 
     package init(_ session: Session) throws {
-        let present = try session.clusterSnapshot(of: session.connection().document())
+        let present = try session.cluster.snapshot(of: session.connection().document())
         let (status, fencing) = (present.status, present.fencing())
         let events = try session.connection().fencing()
         isEnabled = status.summary.options.isFencingEnabled
         witness = WitnessWarnings(session).witnessSummary()
         var view = StatusView()
         view.sections = .fencing
-        let names = try session.fencedNodes([], status)
+        let names = try fencedNodes([], status)
         let settings = try? LocalCorosyncConfiguration(session).settings
         let activity = try session.connection().activity()
         for name in names {
@@ -163,32 +163,32 @@ extension FencingConfiguration.TestStatus {
     }
 }
 
-extension Session {
-    /// Returns the state of fencing for each cluster node.
-    package func fencingReadiness(_ present: ClusterSnapshot) throws(CommandFailure) -> [FencingReadiness] {
-        let fencing = present.fencing()
-        let events = try connection().fencing()
-        let activity = try connection().activity()
-        let settings = try? LocalCorosyncConfiguration(self).settings
-        let nodes = try fencedNodes([], present.status)
-        return nodes.map { node in
-            let results = events.filter { $0.target == node && $0.action != "on" && $0.state != .pending }
-            let hasPassed = fencing.testStatus(of: node, history: events).isGood
-            return FencingReadiness(
-                node: node, isConfigured: !fencing.usableWays(toFence: node, among: nodes, settings, activity).isEmpty,
-                isTested: hasPassed && fencing.failedFencingTest(of: node) == nil,
-                lastSuccess: results.last { $0.state == .succeeded }?.completed,
-                lastFailure: results.last { $0.state != .succeeded }?.completed)
-        }
+/// Returns the state of fencing for each cluster node.
+package func fencingReadiness(_ present: ClusterSnapshot, _ session: Session) throws(CommandFailure)
+    -> [FencingReadiness]
+{
+    let fencing = present.fencing()
+    let events = try session.connection().fencing()
+    let activity = try session.connection().activity()
+    let settings = try? LocalCorosyncConfiguration(session).settings
+    let nodes = try fencedNodes([], present.status)
+    return nodes.map { node in
+        let results = events.filter { $0.target == node && $0.action != "on" && $0.state != .pending }
+        let hasPassed = fencing.testStatus(of: node, history: events).isGood
+        return FencingReadiness(
+            node: node, isConfigured: !fencing.usableWays(toFence: node, among: nodes, settings, activity).isEmpty,
+            isTested: hasPassed && fencing.failedFencingTest(of: node) == nil,
+            lastSuccess: results.last { $0.state == .succeeded }?.completed,
+            lastFailure: results.last { $0.state != .succeeded }?.completed)
     }
+}
 
-    /// Returns the nodes named in a `fencing` command, or all cluster nodes if none are named.
-    package func fencedNodes(_ words: [String], _ status: ClusterStatus) throws(CommandFailure) -> [String] {
-        let known = status.nodes.filter { $0.kind == .member }.map(\.name)
-        let words = words.map { NodeName($0).spelling(among: known) }
-        for word in words where !known.contains(word) {
-            throw .noSuchObject("node \"\(word)\" does not exist", advice: suggestion(for: word, among: known))
-        }
-        return words.isEmpty ? known : words
+/// Returns the nodes named in a `fencing` command, or all cluster nodes if none are named.
+package func fencedNodes(_ words: [String], _ status: ClusterStatus) throws(CommandFailure) -> [String] {
+    let known = status.nodes.filter { $0.kind == .member }.map(\.name)
+    let words = words.map { NodeName($0).spelling(among: known) }
+    for word in words where !known.contains(word) {
+        throw .noSuchObject("node \"\(word)\" does not exist", advice: suggestion(for: word, among: known))
     }
+    return words.isEmpty ? known : words
 }

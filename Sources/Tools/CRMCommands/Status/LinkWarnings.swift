@@ -51,8 +51,3 @@ struct LinkCondition: Equatable {
         }
     }
 }
-
-extension Session {
-    /// The location of this node's messaging layer sockets.
-    var socketLocation: ServiceSocketLocation { root.map { .directory(NodeDirectory(root: $0).run) } ?? .machine }
-}

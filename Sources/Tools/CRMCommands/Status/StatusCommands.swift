@@ -69,7 +69,7 @@ private func watchStatus(_ session: Session, _ request: StatusRequest) throws {
 /// Prints a one-line status in the format of a Nagios plugin.
 package func showSimpleStatus(_ session: Session) throws {
     let status: ClusterStatus
-    do throws(CommandFailure) { status = try session.status() } catch {
+    do throws(CommandFailure) { status = try session.cluster.status() } catch {
         // Status 2 means "critical" to Nagios.
         throw CommandFailure(.invalidParameter, "CLUSTER CRIT: Connection to cluster failed: \(error.message)")
     }

@@ -45,7 +45,7 @@ package struct StatusRequest {
     package func answer(_ session: Session) throws(CommandFailure) -> String {
         let now = session.facilities.now()
         let document = try session.connection().document()
-        let present = try session.clusterSnapshot(
+        let present = try session.cluster.snapshot(
             of: document, withDetails: format == .json || view.sections.needsDetails || asksForTags)
         let status = present.status
         let activity = try session.connection().activity()

@@ -33,7 +33,7 @@ package struct StatusWarnings {
             + shutdownWarnings(present.status, activity, programName: programName)
         if lines.isEmpty {
             if let advice = try advice(on: present.fencing(), present.status) { lines.append(advice) }
-            if activity.isSettled { lines += session.survivalWarnings(present, activity) }
+            if activity.isSettled { lines += SurvivalWarnings(session).lines(present, activity) }
         }
         lines += networkWarnings(activity, programName: programName)
         lines += databases.flatMap { $0.problems(programName: programName) }

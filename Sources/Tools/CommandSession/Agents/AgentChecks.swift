@@ -6,17 +6,11 @@ internal import Incidents
 package import ToolSupport
 package import XMLTree
 
-extension Session {
-    /// Returns a renderer that prints configuration objects in crmsh syntax. It omits the `ocf:heartbeat:` prefix only
-    /// for agents installed here, so the text parses back to the same configuration on any node with the same agents.
-    package func configurationText(
-        of configuration: XMLElement, style: ConfigurationStyle = .plain, breaksLines: Bool = true
-    ) -> ConfigurationText {
-        let agents = agents
-        return ConfigurationText(of: configuration, style: style, breaksLines: breaksLines) { type in
-            agents.catalog.alternatives(ofType: type).contains { $0.provider == "heartbeat" }
-        }
-    }
+/// Checks resources against the agents that are installed on this node.
+package struct AgentChecks {
+    private let session: Session
+
+    package init(_ session: Session) { self.session = session }
 
     /// Expands `IPaddr2` or `ocf:IPaddr2` using the installed agents, preferring the providers `heartbeat`, `pacemaker`
     /// and `lockstep` in that order.
@@ -25,19 +19,19 @@ extension Session {
     package func resolveAgent(_ statement: inout ConfigurationStatement) throws(CommandFailure) {
         guard let typed = statement.unresolvedAgent else { return }
         let type = typed.hasPrefix("ocf:") ? String(typed.dropFirst(4)) : typed
-        let catalog = agents.catalog
+        let catalog = session.agents.catalog
         let found = catalog.alternatives(ofType: type)
         let preferred = ["heartbeat", "pacemaker", "lockstep"].lazy.compactMap { provider in
             found.first { $0.provider == provider }
         }
         guard
             let agent = preferred.first ?? found.first
-                ?? (options.forces ? AgentReference(.ocf, provider: "heartbeat", type) : nil)
+                ?? (session.options.forces ? AgentReference(.ocf, provider: "heartbeat", type) : nil)
         else {
             throw .noSuchObject(
                 "agent \"\(typed)\" is not installed on this node (searched all ocf providers)",
                 advice: suggestion(for: type, among: catalog.types(of: .ocf))
-                    ?? "To list the agents, run: \(programName) ra list ocf. To use an agent that is not installed here, "
+                    ?? "To list the agents, run: \(session.programName) ra list ocf. To use an agent that is not installed here, "
                     + "specify it as CLASS:PROVIDER:TYPE."
             )
         }
@@ -51,11 +45,13 @@ extension Session {
     ///
     /// - Throws: `.notInstalled`, unless forced, because the agent may be installed on other nodes.
     package func requireAgent(of element: XMLElement) throws(CommandFailure) {
-        guard !options.forces, ["primitive", "template"].contains(element.name),
+        guard !session.options.forces, ["primitive", "template"].contains(element.name),
             let agent = AgentReference(of: element),
-            agent.standard == .ocf || agent.standard == .stonith, agents.metadataText(of: agent) == nil
+            agent.standard == .ocf || agent.standard == .stonith, session.agents.metadataText(of: agent) == nil
         else { return }
-        let known = agents.catalog.agents.filter { $0.standard == agent.standard && $0.provider == agent.provider }
+        let known = session.agents.catalog.agents.filter {
+            $0.standard == agent.standard && $0.provider == agent.provider
+        }
         throw CommandFailure(
             .notInstalled, "\(element.id ?? ""): agent \(agent) is not installed on this node",
             advice: [
@@ -70,7 +66,7 @@ extension Session {
     /// An agent that is not installed on this node only causes a warning, because other nodes may have it.
     ///
     /// - Parameter isNode: Whether this host is a node, so that its systemd units and alert agents matter.
-    func agentProblems(of draft: ConfigurationDraft, isNode: Bool = true) -> [String] {
+    func problems(of draft: ConfigurationDraft, isNode: Bool = true) -> [String] {
         var problems: [String] = []
         for alert in draft.configuration.child("alerts")?.children("alert") ?? [] {
             let before = draft.base.configuration.child("alerts")?.children("alert").first { $0.id == alert.id }
@@ -81,9 +77,11 @@ extension Session {
             guard isNode, let id = alert.id, let path = alert["path"], !fileExists(path), before?["path"] != path else {
                 continue
             }
-            once("\(id): alert agent \(path) does not exist on this node; install it on every node", console.warning)
+            session.console.warnOnce("\(id): alert agent \(path) does not exist on this node; install it on every node")
         }
-        for warning in draft.databaseColocationWarnings(programName: programName) { once(warning, console.warning) }
+        for warning in draft.databaseColocationWarnings(programName: session.programName) {
+            session.console.warnOnce(warning)
+        }
         let (old, new) = (ResourceTable(draft.base.configuration), ResourceTable(draft.configuration))
         lazy var users = ParameterUsers(draft.resourceIDs, in: new)
         draft.configuration.child("resources")?.forEachDescendant { element in
@@ -92,17 +90,17 @@ extension Session {
             guard before != element else { return }
             let template = new[element["template"]]
             if isNode, element.name == "primitive", let agent = AgentReference(of: template ?? element) {
-                let found = agents.unitWarnings(of: element, template: template, agent, in: draft, program: programName)
-                for warning in found { once(warning, console.warning) }
+                let found = session.agents.unitWarnings(
+                    of: element, template: template, agent, in: draft, program: session.programName)
+                for warning in found { session.console.warnOnce(warning) }
             }
             // systemd units and init scripts have no parameters to check.
             guard let agent = AgentReference(of: template ?? element),
                 agent.standard == .ocf || agent.standard == .stonith
             else { return }
-            guard let metadata = agents.metadata(of: agent) else {
-                once(
-                    "\(id): cannot check the parameters because agent \(agent) is not installed on this node",
-                    console.warning)
+            guard let metadata = session.agents.metadata(of: agent) else {
+                session.console.warnOnce(
+                    "\(id): cannot check the parameters because agent \(agent) is not installed on this node")
                 return
             }
             // Report only the problems that this change introduces.
@@ -113,9 +111,9 @@ extension Session {
             problems += metadata.problems(of: element, id: id, agent, template).filter { !known.contains($0) }
             let earlier = before.map { metadata.operationWarnings(of: $0, id: id, agent) } ?? []
             for warning in metadata.operationWarnings(of: element, id: id, agent) where !earlier.contains(warning) {
-                once(warning, console.warning)
+                session.console.warnOnce(warning)
             }
-            for clash in users.sharedValues(of: element, agent, metadata) { once(clash, console.warning) }
+            for clash in users.sharedValues(of: element, agent, metadata) { session.console.warnOnce(clash) }
         }
         return problems
     }

@@ -63,41 +63,39 @@ package struct NodeInspection {
     }
 }
 
-extension Session {
-    /// Applies the checks of `crm protect` to a change of a `VirtualIP`. With `--force`, it only warns.
-    func checkChangedAddresses(_ draft: ConfigurationDraft) throws(CommandFailure) {
-        func addresses(_ configuration: XMLElement) -> [String: [XMLElement.Attribute]] {
-            let reader = ConfigurationReader(configuration)
-            let pairs = reader.primitives { AgentReference(of: $0) == .virtualIP }.map {
-                ($0.id, reader.parameters(of: $0).filter { ["ip", "nic"].contains($0.name) })
-            }
-            return Dictionary(pairs) { $1 }
+/// Applies the checks of `crm protect` to a change of a `VirtualIP`. With `--force`, it only warns.
+func checkChangedAddresses(_ draft: ConfigurationDraft, _ session: Session) throws(CommandFailure) {
+    func addresses(_ configuration: XMLElement) -> [String: [XMLElement.Attribute]] {
+        let reader = ConfigurationReader(configuration)
+        let pairs = reader.primitives { AgentReference(of: $0) == .virtualIP }.map {
+            ($0.id, reader.parameters(of: $0).filter { ["ip", "nic"].contains($0.name) })
         }
-        func isOfApplication(_ id: String) -> Bool {
-            var isFound = false
-            draft.container(of: id)?.forEachDescendant { if $0["name"] == DataPolicy.attribute { isFound = true } }
-            return isFound
-        }
-        let old = addresses(draft.base.configuration)
-        guard !old.isEmpty, case let changed = addresses(draft.configuration).filter({ old[$0] ?? $1 != $1 }).keys,
-            !changed.isEmpty, let members = try connection().activity()?.members
-        else { return }
-        let inspection: NodeInspection
-        do { inspection = try NodeInspection(of: changed.sorted(), in: draft, on: members, self) } catch {
-            return once("the new address may be in use: \(error.message)", console.warning)
-        }
-        // Another address may be meant for only some nodes, or for an interface that a resource creates.
-        let new = addresses(draft.configuration).mapValues { $0.first { $0.name == "ip" }?.value.lowercased() }
-        let problems = changed.sorted().flatMap { id in
-            if let twin = new.first(where: { $0.key != id && $0.value == new[id] }) {
-                return ["the resource \(twin.key) already has the address \(twin.value ?? ""). Choose another"]
-            }
-            return inspection.conflict(overAddressOf: id, adopts: options.forces).map { [$0] }
-                ?? (isOfApplication(id) ? inspection.obstacles(toAddress: id) : [])
-        }
-        guard problems.isEmpty || options.forces else {
-            throw CommandFailure(.configuration, problems.joined(separator: "\n"), advice: "Nothing was changed.")
-        }
-        for problem in problems { once(problem, console.warning) }
+        return Dictionary(pairs) { $1 }
     }
+    func isOfApplication(_ id: String) -> Bool {
+        var isFound = false
+        draft.container(of: id)?.forEachDescendant { if $0["name"] == DataPolicy.attribute { isFound = true } }
+        return isFound
+    }
+    let old = addresses(draft.base.configuration)
+    guard !old.isEmpty, case let changed = addresses(draft.configuration).filter({ old[$0] ?? $1 != $1 }).keys,
+        !changed.isEmpty, let members = try session.connection().activity()?.members
+    else { return }
+    let inspection: NodeInspection
+    do { inspection = try NodeInspection(of: changed.sorted(), in: draft, on: members, session) } catch {
+        return session.console.warnOnce("the new address may be in use: \(error.message)")
+    }
+    // Another address may be meant for only some nodes, or for an interface that a resource creates.
+    let new = addresses(draft.configuration).mapValues { $0.first { $0.name == "ip" }?.value.lowercased() }
+    let problems = changed.sorted().flatMap { id in
+        if let twin = new.first(where: { $0.key != id && $0.value == new[id] }) {
+            return ["the resource \(twin.key) already has the address \(twin.value ?? ""). Choose another"]
+        }
+        return inspection.conflict(overAddressOf: id, adopts: session.options.forces).map { [$0] }
+            ?? (isOfApplication(id) ? inspection.obstacles(toAddress: id) : [])
+    }
+    guard problems.isEmpty || session.options.forces else {
+        throw CommandFailure(.configuration, problems.joined(separator: "\n"), advice: "Nothing was changed.")
+    }
+    for problem in problems { session.console.warnOnce(problem) }
 }

@@ -61,7 +61,7 @@ package struct ConfigurationFile {
             if cluster == nil, !session.agents.catalog.agents.contains(where: { $0.provider == "heartbeat" }) {
                 return statement.assumeHeartbeatAgent()
             }
-            try session.resolveAgent(&statement)
+            try AgentChecks(session).resolveAgent(&statement)
         }
         problems = file.failures.map { FileProblem($0.failure, line: $0.line) }
         checkCompleteness(of: text, isEmpty: file.statements.isEmpty && file.failures.isEmpty)
@@ -106,14 +106,14 @@ package struct ConfigurationFile {
                 old[id].flatMap(AgentReference.init(of:)) != agent,
                 isNode || installed.contains(where: { $0.standard == agent.standard && $0.provider == agent.provider })
             else { return }
-            do throws(CommandFailure) { try session.requireAgent(of: element) } catch {
+            do throws(CommandFailure) { try AgentChecks(session).requireAgent(of: element) } catch {
                 found.append(FileProblem(error, line: lines[id] ?? 0))
             }
         }
         var checked = draft
         checked.configuration.withChild("resources") { $0.removeStandIns() }
         return found
-            + session.agentProblems(of: checked, isNode: isNode).map { message in
+            + AgentChecks(session).problems(of: checked, isNode: isNode).map { message in
                 let line = lines[String(message.prefix { $0 != ":" })] ?? 0
                 return FileProblem(isError: !session.options.forces, line: line, message: message)
             }

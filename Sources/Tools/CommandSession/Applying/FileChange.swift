@@ -30,7 +30,7 @@ package struct FileChange {
 
     /// - Throws: If the CIB cannot be read. Errors in the file are in `problems`.
     package init(_ bytes: [UInt8], _ session: Session) throws(CommandFailure) {
-        guard session.draft?.isChanged != true else {
+        guard !session.editor.hasPendingChanges else {
             throw .usage("there are uncommitted changes", advice: "Run \"commit\" or \"refresh\" first.")
         }
         old = try session.connection().document()
@@ -58,7 +58,7 @@ package struct FileChange {
             new = old
             return
         }
-        let impact = try session.consequences(of: new, insteadOf: old, includesStarts: true)
+        let impact = try session.impact.consequences(of: new, insteadOf: old, includesStarts: true)
         self.impact = impact
         risks = Self.risks(of: merge, impact)
         guard isLive else { return }
@@ -79,10 +79,10 @@ package struct FileChange {
     package func commit(_ session: Session, committed: () -> Void) throws(CommandFailure) {
         var draft = ConfigurationDraft(old)
         draft.configuration = new.configuration
-        let (waits, reportsImpact) = (session.options.waits, session.reportsImpact)
-        (session.options.waits, session.reportsImpact) = (false, false)
-        defer { (session.options.waits, session.reportsImpact) = (waits, reportsImpact) }
-        session.printedMessages.formUnion(problems.map(\.message))
+        let (waits, destination) = (session.options.waits, session.impactDestination)
+        (session.options.waits, session.impactDestination) = (false, .nowhere)
+        defer { (session.options.waits, session.impactDestination) = (waits, destination) }
+        for problem in problems { _ = session.console.isNew(problem.message) }
         if let stop = orderedStop {
             try stop.run(session) { stopped throws(CommandFailure) in try commitChange(from: stopped, to: new, session)
             }
@@ -91,10 +91,10 @@ package struct FileChange {
         } else {
             try session.connection().acknowledgeRepeatedChange()
         }
-        session.draft = nil
+        session.editor.discardPending()
         committed()
         session.options.waits = waits
-        try session.waitIfAsked()
+        try session.wait.ifAsked()
         try requireNoFailedStart(after: draft, session)
     }
 

@@ -37,7 +37,7 @@ package struct MissingSecret: Hashable {
     package static func warn(in draft: ConfigurationDraft, _ session: Session) {
         guard (try? session.connection().isLive) == true else { return }
         for secret in all(in: draft.configuration, insteadOf: draft.base.configuration, session) {
-            session.once("this \(secret.phrase). \(secret.advice)", session.console.warning)
+            session.console.warnOnce("this \(secret.phrase). \(secret.advice)")
         }
     }
 

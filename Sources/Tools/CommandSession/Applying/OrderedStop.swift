@@ -24,7 +24,7 @@ struct OrderedStop {
             for id in ids { try draft.setValue("target-role", "Stopped", in: "meta_attributes", ofResource: id) }
             let document: CIBDocument
             do { document = try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }
-            return (document, try session.consequences(of: document, insteadOf: old).affected)
+            return (document, try session.impact.consequences(of: document, insteadOf: old).affected)
         }
         let devices = original.fenceDevices
         var ids = impact.abandoned.map { baseName($0) }.uniqued.filter {
@@ -57,7 +57,7 @@ struct OrderedStop {
         try commitChange(from: old, to: stopped, session)
         session.console.note("stopping \(names) first, so that their order is kept")
         do {
-            try session.waitUntilIdle(
+            try session.wait.untilIdle(
                 advice: "The file was not applied. To see why, run: \(session.programName) status")
             try requireStopped(session)
             try delete(stopped)
@@ -75,8 +75,8 @@ struct OrderedStop {
 
     /// The cluster is also idle after a stop has failed, or when maintenance mode has begun meanwhile.
     private func requireStopped(_ session: Session) throws(CommandFailure) {
-        session.invalidateCachedCIB()
-        let active = try session.status().instances.filter { $0.isPartlyActive }.map(\.configuredID)
+        session.editor.invalidateCachedCIB()
+        let active = try session.cluster.status().instances.filter { $0.isPartlyActive }.map(\.configuredID)
         guard let id = resources.first(where: active.contains) else { return }
         throw CommandFailure(
             .unsafe, "the file was not applied, because \(id) did not stop",
@@ -88,5 +88,5 @@ struct OrderedStop {
 func commitChange(from old: CIBDocument, to new: CIBDocument, _ session: Session) throws(CommandFailure) {
     var draft = ConfigurationDraft(old)
     (draft.configuration, draft.replaysSavedState) = (new.configuration, true)
-    try session.commit(draft, checks: false)
+    try session.editor.commit(draft, checks: false)
 }

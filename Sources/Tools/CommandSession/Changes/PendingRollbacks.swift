@@ -105,44 +105,6 @@ package struct PendingRollbacks {
     package func confirmAll() -> Int { directoryEntries(directory).count { unlink("\(directory)/\($0)") == 0 } }
 }
 
-extension Session {
-    /// Changes the configuration. With `--confirm-within`, also starts a background process that rolls the change back.
-    ///
-    /// - Parameter version: If set, the change fails with `.outdated` unless the configuration is that of this version.
-    package func changeWithRollback(
-        _ operations: [CIBOperation], expecting version: CIBVersion?
-    ) throws(CommandFailure) {
-        let connection = try connection()
-        guard let limit = options.confirmTimeout, connection.isLive else {
-            if let version {
-                _ = try connection.change(operations, ifConfigurationIs: version)
-            } else {
-                _ = try connection.change(operations, expecting: nil)
-            }
-            return
-        }
-        let trials = PendingRollbacks(root: root)
-        try trials.prepare()
-        let (old, new) = try connection.changeWithKnownResult(operations, expecting: version)
-        guard new.configuration != old.configuration else { return }
-        let end = facilities.now().seconds + Int64(limit)
-        try trials.begin(from: old, to: new, until: end, in: limit)
-        hasUnconfirmedChange = true
-        console.note(
-            "this change will be rolled back at \(TimeText.local.local(end)) unless you run: \(programName) history confirm"
-        )
-    }
-
-    /// Throws if `--confirm-within` was given. Commands call it before a change outside the CIB, which cannot be rolled
-    /// back.
-    ///
-    /// - Parameter what: The change as named in the error message, such as `changes to secrets`.
-    package func refuseConfirmWithin(of what: String) throws(CommandFailure) {
-        guard options.confirmTimeout != nil else { return }
-        throw .usage("--confirm-within cannot roll back \(what); nothing was changed")
-    }
-}
-
 extension ClusterConnection {
     /// Changes the configuration, and returns the CIB just before and just after, without any other user's change.
     fileprivate func changeWithKnownResult(

@@ -58,7 +58,7 @@ extension ConfigurationChange {
                 advice: skipped.isEmpty ? nil : skipped.joined(separator: "\n"))
         }
         var isChanged = false
-        try session.edit(consequences: .confirm) { draft throws(CommandFailure) in
+        try session.editor.edit(consequences: .confirm) { draft throws(CommandFailure) in
             let present: CIBDocument
             do throws(CIBFailure) { present = try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }
             let merged = RebasedDraft(reversal, onto: present)

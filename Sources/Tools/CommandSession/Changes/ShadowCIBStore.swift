@@ -83,52 +83,55 @@ package struct ShadowCIBStore {
     }
 }
 
-extension Session {
-    package var shadows: ShadowCIBStore {
-        ShadowCIBStore(ShadowDirectory(system: NodeDirectory(root: root).shadows) { environment[$0] })
-    }
+/// Copies the live CIB to a shadow CIB, and back.
+package struct ShadowTransfer {
+    private let session: Session
+
+    package init(_ session: Session) { self.session = session }
 
     /// Returns the live CIB, even if a shadow CIB or a file is selected.
-    package func clusterDocument() throws(CommandFailure) -> CIBDocument {
-        try connection(to: shadowOriginSource).document()
+    package func liveDocument() throws(CommandFailure) -> CIBDocument {
+        try session.connection(to: shadowOriginSource).document()
     }
 
     /// Where new shadow CIBs are copied from. This is the live cluster, except that the Pacemaker-compatible tools
     /// honor `CIB_file`.
     private var shadowOriginSource: CIBSource {
-        guard !commandLine.isEmpty, let path = environment["CIB_file"], !path.isEmpty else { return .cluster }
+        guard session.isPacemakerTool, let path = session.environment["CIB_file"], !path.isEmpty else {
+            return .cluster
+        }
         return .file(path)
     }
 
     /// Creates a shadow CIB from `document`, or from the live CIB.
     ///
     /// - Throws: `.cannotCreate` if it already exists and `replacing` is false.
-    package func makeShadow(_ name: String, of document: CIBDocument? = nil, replacing: Bool) throws(CommandFailure) {
-        guard replacing || !shadows.has(name) else {
+    package func create(_ name: String, of document: CIBDocument? = nil, replacing: Bool) throws(CommandFailure) {
+        guard replacing || !session.shadows.has(name) else {
             throw CommandFailure(
                 .cannotCreate, "shadow CIB \"\(name)\" already exists",
                 advice: "To replace it, use --force.")
         }
-        if let document { return try shadows.write(document, to: name, from: nil) }
-        let source = try clusterDocument()
-        try shadows.write(source, to: name, from: source)
+        if let document { return try session.shadows.write(document, to: name, from: nil) }
+        let source = try liveDocument()
+        try session.shadows.write(source, to: name, from: source)
     }
 
     /// Replaces the live configuration with that of a shadow CIB, overwriting any changes made in the meantime.
     ///
     /// - Parameter withStatus: Whether to replace the whole CIB, including the status section. In that case, the
     ///   shadow's version must not be older than the live CIB's.
-    package func replaceWithShadow(_ name: String, withStatus: Bool) throws(CommandFailure) {
-        let document = try shadows.read(name)
+    package func replaceLiveCIB(_ name: String, withStatus: Bool) throws(CommandFailure) {
+        let document = try session.shadows.read(name)
         let element = withStatus ? document.root : document.configuration
-        options.place = shadowOriginSource
-        try store(.replace(element, in: .document))
-        try shadows.remember(clusterDocument(), of: name)
+        session.options.place = shadowOriginSource
+        try session.editor.store(.replace(element, in: .document))
+        try session.shadows.remember(liveDocument(), of: name)
     }
 
     /// Returns the differences between the whole live CIB and a shadow CIB.
     package func changes(ofShadow name: String) throws(CommandFailure) -> CIBPatch {
-        CIBPatch(from: try clusterDocument(), to: try shadows.read(name))
+        CIBPatch(from: try liveDocument(), to: try session.shadows.read(name))
     }
 }
 

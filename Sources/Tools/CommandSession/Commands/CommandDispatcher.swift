@@ -5,8 +5,3 @@ package protocol CommandDispatcher: Sendable {
     /// Returns the help text of a Pacemaker-compatible tool.
     func help(for command: Command, in session: Session) -> String
 }
-
-extension Session {
-    /// Runs another command as part of the current one.
-    package func run(_ words: [String]) throws { try dispatcher.run(words, in: self) }
-}

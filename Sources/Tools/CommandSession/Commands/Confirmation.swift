@@ -7,8 +7,3 @@ package func confirm(_ session: Session, _ warning: String) throws {
         throw CommandFailure(.failure, "nothing was done")
     }
 }
-
-extension Session {
-    /// Whether `confirm` asks the user.
-    package var asksForConfirmation: Bool { (console.isTerminal || console.declines) && !options.forces }
-}

@@ -49,6 +49,15 @@ package struct GlobalOptions: Sendable, Equatable {
         if let seconds = try Self.seconds("confirm-within", arguments) { confirmTimeout = seconds }
     }
 
+    /// Throws if `--confirm-within` was given. Commands call it before a change outside the CIB, which cannot be rolled
+    /// back.
+    ///
+    /// - Parameter what: The change as named in the error message, such as `changes to secrets`.
+    package func refuseConfirmWithin(of what: String) throws(CommandFailure) {
+        guard confirmTimeout != nil else { return }
+        throw .usage("--confirm-within cannot roll back \(what); nothing was changed")
+    }
+
     private static func seconds(_ option: String, _ arguments: Arguments) throws(CommandFailure) -> Int? {
         guard let text = arguments.value(option) else { return nil }
         guard let time = Duration(timeText: text), (.seconds(1) ... .seconds(86_400)).contains(time) else {

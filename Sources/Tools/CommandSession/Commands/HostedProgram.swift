@@ -66,27 +66,25 @@ extension HostedProgram {
         }
         words.removeAll { $0 == "-L" || $0 == "--live-check" }
         if tool == .crmSimulate { words.append("--lockstep-plan") }
-        let edited = try session.currentDraft().edited
+        let edited = try session.editor.draft().edited
         let document = session.statusDraft?.applied(to: edited) ?? edited
-        try session.withTemporaryFile(of: document) { try ProgramExit.check(run(["-x", $0] + words)) }
+        try withTemporaryFile(of: document, session) { try ProgramExit.check(run(["-x", $0] + words)) }
     }
 }
 
-extension Session {
-    /// Calls `body` with the path of a temporary file that holds `cib`.
-    package func withTemporaryFile(of cib: XMLElement, _ body: (String) throws -> Void) throws {
-        let directory = try TemporaryDirectory(environment: environment)
-        defer { directory.remove() }
-        let path = directory.path + "/cib.xml"
-        try writeFile(path, Array(cib.formatted().utf8), mode: 0o600)
-        try body(path)
-    }
+/// Calls `body` with the path of a temporary file that holds `cib`.
+package func withTemporaryFile(of cib: XMLElement, _ session: Session, _ body: (String) throws -> Void) throws {
+    let directory = try TemporaryDirectory(environment: session.environment)
+    defer { directory.remove() }
+    let path = directory.path + "/cib.xml"
+    try writeFile(path, Array(cib.formatted().utf8), mode: 0o600)
+    try body(path)
+}
 
-    /// Runs `crm_simulate` on the session's CIB.
-    package func simulate(_ options: [String]) throws {
-        guard let program = hosted.first(where: { $0.tool == .crmSimulate }) else {
-            throw CommandFailure(.notInstalled, "crm_simulate is not available in this program")
-        }
-        try program.run(options[...], self)
+/// Runs `crm_simulate` on the session's CIB.
+package func simulate(_ options: [String], _ session: Session) throws {
+    guard let program = session.hosted.first(where: { $0.tool == .crmSimulate }) else {
+        throw CommandFailure(.notInstalled, "crm_simulate is not available in this program")
     }
+    try program.run(options[...], session)
 }

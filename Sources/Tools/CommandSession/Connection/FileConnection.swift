@@ -125,15 +125,3 @@ extension CommandFailure {
             advice: "To use the live cluster, omit --file and unset CIB_file and CIB_shadow.")
     }
 }
-
-extension Session {
-    /// Throws if a file or shadow CIB is in use. Call this before prompting for an action that would fail anyway.
-    package func requireCluster(for what: String) throws(CommandFailure) {
-        guard try !connection().isLive else { return }
-        switch place {
-        case .cluster: return
-        case .file(let path): throw .notRunning(what, path)
-        case .shadow(let name): throw .notRunning(what, try shadows.file(of: name))
-        }
-    }
-}

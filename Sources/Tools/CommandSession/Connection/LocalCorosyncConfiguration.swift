@@ -18,13 +18,6 @@ package struct LocalCorosyncConfiguration {
 
 }
 
-extension Session {
-    /// The path of this node's daemon log.
-    package var logFile: String {
-        (try? LocalCorosyncConfiguration(self))?.settings.logging.logFile ?? NodeDirectory(root: root).logFile
-    }
-}
-
 package var isUnderSystemd: Bool { fileExists("/run/systemd/system") }
 
 /// Returns whether systemd manages the daemon. It never does for a node with its own root directory.

@@ -10,7 +10,7 @@ internal import XMLTree
 func wrapOutput(
     _ session: Session, _ arguments: Arguments, of work: () throws -> Void, in element: (String) -> XMLElement?
 ) throws {
-    var output = session.toolOutput(arguments)
+    var output = ToolPrinter(session).output(arguments)
     if case .text = output.form, !arguments.has("output-to") { return try work() }
     var code = ExitCode.ok
     let text = try session.console.capturingOutput {
@@ -18,6 +18,6 @@ func wrapOutput(
     }
     output.verbatim(text)
     if !text.isEmpty, let element = element(text) { output.add(element) }
-    try session.show(&output, arguments, ending: code)
+    try ToolPrinter(session).show(&output, arguments, ending: code)
     if code != .ok { throw ProgramExit(status: code.rawValue) }
 }

@@ -90,8 +90,10 @@ package enum DatabaseTask: String {
             if !argument.isEmpty, !argument.hasPrefix("postgresql@") { systemd(["disable", "--", argument]) }
         case .enlist:
             guard let record = ReplicationRecord(argument) else { throw databaseFailure("the record is invalid") }
-            return JSON.object(["former": try enlist(server, record, as: try session.localNodeName()).map(JSON.string)])
-                .text
+            return JSON.object([
+                "former": try enlist(server, record, as: try session.nodes.localName()).map(JSON.string)
+            ])
+            .text
         case .rebuild: KeeperProcess(resource: argument, session).isRebuildRequested = true
         case .release: try release(server, systemd)
         }

@@ -23,7 +23,7 @@ package let clusterLevel = CommandLevel(
         Command("status", "Show the daemon's state, the membership and the DC") { session, _ in
             if session.servesCrmshScript {
                 let name = (try? LocalCorosyncConfiguration(session))?.settings.totem.clusterName ?? ""
-                let state = try session.activityIfRunning() == nil ? "inactive" : "active"
+                let state = try NodeControl(session).activityIfRunning() == nil ? "inactive" : "active"
                 session.console.print(
                     "Name: \(name)\n\nServices:\ncorosync         \(state)\npacemaker        \(state)\n")
                 if state == "active" { try session.run(["corosync-cfgtool", "-s"]) }
@@ -49,7 +49,7 @@ package let clusterLevel = CommandLevel(
             guard let limit = Int(arguments.word(0) ?? "30"), (0...86_400).contains(limit) else {
                 throw CommandFailure.usage("cluster wait_for_startup: expected a number of seconds")
             }
-            if session.activity(within: limit, where: { $0.controller != nil }) != nil { return }
+            if session.wait.forActivity(within: limit, where: { $0.controller != nil }) != nil { return }
             guard try session.connection().activity()?.controller != nil else {
                 throw CommandFailure(.timeout, "the cluster has not elected a DC after \(limit) s")
             }
@@ -102,7 +102,7 @@ private func setMaintenance(_ word: String, _ session: Session, _ arguments: Arg
             "the cluster is in maintenance mode, and all resources are unmanaged until you run: \(remedy)")
     }
     // A resource's own `maintenance` meta attribute stays in effect.
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     for id in draft.resourceIDs {
         let own = draft.resource(id)?.values(in: "meta_attributes").first { $0.name == "maintenance" }?.value
         guard Bool(flagText: own ?? "") == true else { continue }
@@ -119,9 +119,9 @@ private func showHealth(_ session: Session, _ arguments: Arguments) throws {
             advice: "To check the whole cluster, run: \(session.programName) cluster health")
     }
     try checkConfigurationFile(session)
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     try verify(session, draft)
-    let present = try session.clusterSnapshot(of: draft.base)
+    let present = try session.cluster.snapshot(of: draft.base)
     let (status, activity) = (present.status, try session.connection().activity())
     var problems = StatusWarnings(session).obstacles(status, activity)
     if let clocks = activity.flatMap(StatusWarnings(session).clockWarning) { problems.append(clocks) }
@@ -130,8 +130,8 @@ private func showHealth(_ session: Session, _ arguments: Arguments) throws {
     problems += status.nodes.filter { !$0.isOnline || $0.isUnclean }.map { "\($0.name): \($0.statusWords)" }
     problems += status.failures.map { "\($0.key) on \($0.node) failed" + ($0.exitReason.map { ": \($0)" } ?? "") }
     let members = status.nodes.filter { $0.kind == .member && $0.isOnline }.map(\.name)
-    let (differences, silent) = session.comparedConfigurations(members)
-    problems += differences + session.competingUnitWarnings(draft.competingUnits)
+    let (differences, silent) = comparedConfigurations(members, session)
+    problems += differences + CompetingUnits(session).warnings(draft.competingUnits)
     for problem in problems { session.console.error(problem) }
     if !silent.isEmpty {
         session.console.note(

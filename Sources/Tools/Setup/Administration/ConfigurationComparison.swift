@@ -35,31 +35,29 @@ struct SharedConfiguration: Equatable {
     }
 }
 
-extension Session {
-    /// Compares this node's corosync.conf with those of other members, fetched over SSH.
-    ///
-    /// - Returns: A sentence for each node that differs, and the nodes that could not be reached.
-    func comparedConfigurations(_ members: [String]) -> (differences: [String], silent: [String]) {
-        // Nodes that share one host under separate root directories cannot be reached over SSH.
-        guard root == nil, let present = try? LocalCorosyncConfiguration(self) else { return ([], []) }
-        let file = present.directory.configuration
-        let own = SharedConfiguration(present.text, file: file)
-        let here = (try? connection().activity())?.node
-        var result: (differences: [String], silent: [String]) = ([], [])
-        for member in members where member != here {
-            console.progress("fetching corosync.conf from \(member) …")
-            let answer = try? SSHLogin(node: member, self).run("cat \(file)", mayPrompt: false)
-            guard let answer else {
-                result.silent.append(member)
-                continue
-            }
-            let phrases = own.differences(from: SharedConfiguration(answer, file: file))
-            guard !phrases.isEmpty else { continue }
-            let more = phrases.count > 3 ? ", and \(phrases.count - 3) more" : ""
-            result.differences.append(
-                "\(file) differs on \(member): " + phrases.prefix(3).joined(separator: "; ") + more)
+/// Compares this node's corosync.conf with those of other members, fetched over SSH.
+///
+/// - Returns: A sentence for each node that differs, and the nodes that could not be reached.
+func comparedConfigurations(_ members: [String], _ session: Session) -> (differences: [String], silent: [String]) {
+    // Nodes that share one host under separate root directories cannot be reached over SSH.
+    guard session.root == nil, let present = try? LocalCorosyncConfiguration(session) else { return ([], []) }
+    let file = present.directory.configuration
+    let own = SharedConfiguration(present.text, file: file)
+    let here = (try? session.connection().activity())?.node
+    var result: (differences: [String], silent: [String]) = ([], [])
+    for member in members where member != here {
+        session.console.progress("fetching corosync.conf from \(member) …")
+        let answer = try? SSHLogin(node: member, session).run("cat \(file)", mayPrompt: false)
+        guard let answer else {
+            result.silent.append(member)
+            continue
         }
-        console.progress("")
-        return result
+        let phrases = own.differences(from: SharedConfiguration(answer, file: file))
+        guard !phrases.isEmpty else { continue }
+        let more = phrases.count > 3 ? ", and \(phrases.count - 3) more" : ""
+        result.differences.append(
+            "\(file) differs on \(member): " + phrases.prefix(3).joined(separator: "; ") + more)
     }
+    session.console.progress("")
+    return result
 }

@@ -102,7 +102,7 @@ package let corosyncLevel = CommandLevel(
             let members =
                 try arguments.words.isEmpty
                 ? LocalCorosyncConfiguration(session).settings.nodes.map(\.name) : arguments.words
-            let (differences, silent) = session.comparedConfigurations(members)
+            let (differences, silent) = comparedConfigurations(members, session)
             for difference in differences { session.console.print(difference) }
             if !silent.isEmpty {
                 throw CommandFailure(

@@ -21,7 +21,7 @@ final class CorosyncFileChange {
     /// - Parameter what: The change as a noun phrase, for use in messages.
     init(_ what: String, _ session: Session) throws(CommandFailure) {
         try session.requireCluster(for: what)
-        try session.refuseConfirmWithin(of: what)
+        try session.options.refuseConfirmWithin(of: what)
         let activity = try session.connection().activity()
         let local = try LocalCorosyncConfiguration(session)
         let offline = local.settings.nodes.map(\.name).filter { activity?.members.contains($0) != true }

@@ -16,8 +16,8 @@ func runMaintenanceAction(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure.usage("maintenance action: expected RESOURCE ACTION [ssh]")
     }
     let (id, action) = (words[0], words[1])
-    let element = try session.currentDraft().requireResource(id, ofKind: "primitive")
-    let status = try session.status()
+    let element = try session.editor.draft().requireResource(id, ofKind: "primitive")
+    let status = try session.cluster.status()
     let isHeld =
         status.summary.options.isInMaintenance
         || status.resources(named: id).flatMap(\.instances).allSatisfy(\.isInMaintenance)
@@ -26,7 +26,7 @@ func runMaintenanceAction(_ session: Session, _ arguments: Arguments) throws {
             .unsafe, "\(id) is not in maintenance mode, so the cluster would treat the action as a failure",
             advice: "First run: \(session.programName) maintenance on \(id)")
     }
-    let here = try session.localNodeName()
+    let here = try session.nodes.localName()
     // Actions such as start and promote run on this node only, even with `ssh`.
     if words.count == 3, !["start", "promote", "demote", "recover", "meta-data"].contains(action) {
         for node in status.nodes.filter(\.isOnline).map(\.name) where node != here {
@@ -44,7 +44,7 @@ func runMaintenanceAction(_ session: Session, _ arguments: Arguments) throws {
                 advice: places.first.map { "Run the command on \($0)." })
         }
     }
-    let (agent, parameters) = try session.agentWithParameters(of: element)
+    let (agent, parameters) = try agentWithParameters(of: element, session)
     let known = session.agents.metadata(of: agent)?.actions.map(\.name) ?? []
     guard known.isEmpty || known.contains(action) || ["meta-data", "validate-all"].contains(action) else {
         throw CommandFailure.usage(

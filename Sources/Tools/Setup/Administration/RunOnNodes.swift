@@ -30,8 +30,8 @@ let clusterCopyCommand = Command(
 /// - Parameter act: Receives a node name and whether it is the local node. Returns whether it succeeded.
 /// - Throws: An error that lists the nodes where `act` failed.
 private func onEach(_ arguments: Arguments, _ session: Session, _ act: (String, Bool) -> Bool) throws {
-    let (includesLocal, others) = try session.nodes(Array(arguments.words.dropFirst()))
+    let (includesLocal, others) = try NodeControl(session).select(Array(arguments.words.dropFirst()))
     var failed = others.filter { !act($0, false) }
-    if includesLocal, case let here = try session.localNodeName(), !act(here, true) { failed.append(here) }
+    if includesLocal, case let here = try session.nodes.localName(), !act(here, true) { failed.append(here) }
     if !failed.isEmpty { throw CommandFailure(.failure, "the command failed on \(list(failed, last: "and"))") }
 }

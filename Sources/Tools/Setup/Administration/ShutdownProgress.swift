@@ -17,9 +17,9 @@ struct ShutdownProgress {
         idlePolls = activity?.activity == .idle && activity?.pendingActions.isEmpty == true ? idlePolls + 1 : 0
         // The cluster also appears idle for a moment before it reacts to the request.
         if idlePolls == 10, let activity {
-            session.invalidateCachedCIB()
+            session.editor.invalidateCachedCIB()
             session.console.progress("")
-            let warnings = try? shutdownWarnings(session.status(), activity, programName: session.programName)
+            let warnings = try? shutdownWarnings(session.cluster.status(), activity, programName: session.programName)
             for warning in warnings ?? [] {
                 session.console.warning(warning)
             }

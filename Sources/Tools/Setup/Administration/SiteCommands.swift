@@ -30,7 +30,7 @@ private func manageTicket(_ session: Session, _ arguments: Arguments) throws {
         let force = session.options.forces ? [(option: "force", value: "")] : []
         try crmTicketProgram.run(session, Arguments(words: [], values: [("ticket", id), change] + force))
     case "show", "time":
-        guard let ticket = try session.status(withDetails: true).tickets.first(where: { $0.id == id }) else {
+        guard let ticket = try session.cluster.status(withDetails: true).tickets.first(where: { $0.id == id }) else {
             throw CommandFailure.noSuchObject("ticket \"\(id)\" does not exist")
         }
         guard verb == "time" else {

@@ -24,14 +24,14 @@ let clusterStopCommand = Command(
         """, options: [allOption],
     words: [.node]
 ) { session, arguments in
-    var activity = try session.activityIfRunning()
+    var activity = try NodeControl(session).activityIfRunning()
     let (local, others) = try chosenNodes(arguments, session, ownName: activity?.node)
     try requireNoEssentialRelay(local: local, others, activity, session)
     let names = others + (local ? ["this node"] : [])
     let fate = arguments.has("all") ? "stopped" : "moved away"
     try confirm(session, "The resources on \(list(names, last: "and")) will be \(fate), and then the daemon will stop.")
     // The members may have changed while the question was open.
-    if session.asksForConfirmation { activity = try session.activityIfRunning() }
+    if session.asksForConfirmation { activity = try NodeControl(session).activityIfRunning() }
     try stop(local: local, others, activity, session)
 }
 
@@ -41,7 +41,7 @@ let clusterRestartCommand = Command(
     options: [allOption], words: [.node]
 ) { session, arguments in
     // The service manager can also restart a daemon that does not answer.
-    let activity = try? session.activityIfRunning()
+    let activity = try? NodeControl(session).activityIfRunning()
     let (local, others) = try chosenNodes(arguments, session, ownName: activity?.node)
     try requireNoEssentialRelay(local: local, others, activity, session)
     // Check first that the daemons can be started again.
@@ -53,7 +53,7 @@ let clusterRestartCommand = Command(
         "The resources on \(names) will be \(arguments.has("all") ? "stopped" : "moved away") during the restart.")
     if !others.isEmpty || !hasServiceManager(session) {
         // The checks and the question may have taken a long time.
-        try stop(local: local, others, session.activityIfRunning(), session)
+        try stop(local: local, others, NodeControl(session).activityIfRunning(), session)
     }
     // A daemon that has left the cluster may still be exiting, and `start` would take it for running.
     let failed = others.filter { (try? SSHLogin(node: $0, session).run("lockstep cluster restart")) == nil }
@@ -112,7 +112,7 @@ private func stop(local: Bool, _ others: [String], _ activity: NodeStatus?, _ se
         return
     }
     // A daemon that is busy or still joining may be slow to provide the CIB, which must not delay its shutdown.
-    if activity.isSettled, let status = try? session.status() {
+    if activity.isSettled, let status = try? session.cluster.status() {
         for node in others + (local ? [activity.node] : []) {
             if let left = ResourcesLeftRunning(on: node, in: status) { session.console.warning(left.description) }
         }
@@ -127,7 +127,7 @@ private func stop(local: Bool, _ others: [String], _ activity: NodeStatus?, _ se
     // Shut all nodes down at once, so that no resource moves to a node that is about to stop.
     for node in others {
         if activity.members.contains(node) {
-            try session.requestNodeShutdown(node)
+            try NodeControl(session).requestShutdown(node)
         } else {
             session.console.note("\(node) is already stopped, or unreachable")
         }
@@ -137,7 +137,7 @@ private func stop(local: Bool, _ others: [String], _ activity: NodeStatus?, _ se
         try session.connection().perform(others.isEmpty ? .shutDown : .shutDownLast)
         return try waitForDaemonExit(session)
     }
-    for node in others { try session.waitForDeparture(of: node) }
+    for node in others { try NodeControl(session).waitForDeparture(of: node) }
 }
 
 /// Returns the nodes that the arguments select: a flag for whether the local node is included, and the names of the
@@ -145,8 +145,8 @@ private func stop(local: Bool, _ others: [String], _ activity: NodeStatus?, _ se
 private func chosenNodes(_ arguments: Arguments, _ session: Session, ownName: String? = nil) throws(CommandFailure) -> (
     Bool, [String]
 ) {
-    if arguments.has("all") { return try session.nodes([], ownName: ownName) }
-    return arguments.words.isEmpty ? (true, []) : try session.nodes(arguments.words, ownName: ownName)
+    if arguments.has("all") { return try NodeControl(session).select([], ownName: ownName) }
+    return arguments.words.isEmpty ? (true, []) : try NodeControl(session).select(arguments.words, ownName: ownName)
 }
 
 /// Waits until the daemon has released its lock file.
@@ -167,11 +167,16 @@ private func isLocked(_ path: String) -> Bool {
     return flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK
 }
 
-extension Session {
+/// What the commands that start, stop and remove nodes share.
+package struct NodeControl {
+    private let session: Session
+
+    package init(_ session: Session) { self.session = session }
+
     /// Returns the status of the local daemon, or `nil` if nothing answers on its socket.
     func activityIfRunning() throws(CommandFailure) -> NodeStatus? {
-        try requireCluster(for: "this command")
-        do { return try connection().activity() } catch {
+        try session.requireCluster(for: "this command")
+        do { return try session.connection().activity() } catch {
             guard error.code == .disconnected else { throw error }
             return nil
         }
@@ -180,39 +185,39 @@ extension Session {
     /// Splits `names` into the local node and the other nodes. An empty list means all nodes.
     ///
     /// - Parameter ownName: The local node's name, if the caller has already asked the daemon for it.
-    package func nodes(_ names: [String], ownName: String? = nil) throws(CommandFailure) -> (
+    package func select(_ names: [String], ownName: String? = nil) throws(CommandFailure) -> (
         includesLocal: Bool, others: [String]
     ) {
-        let known = (try? LocalCorosyncConfiguration(self))?.settings.nodes.map(\.name) ?? []
+        let known = (try? LocalCorosyncConfiguration(session))?.settings.nodes.map(\.name) ?? []
         let names = names.isEmpty ? known : names.map { NodeName($0).spelling(among: known) }
         guard !names.isEmpty else { return (true, []) }
         if let unknownName = names.first(where: { !known.contains($0) }) {
             throw .noSuchObject(
                 "node \"\(unknownName)\" does not exist", advice: suggestion(for: unknownName, among: known))
         }
-        let own = ownName ?? (try? connection().activity())?.node ?? nodeName(Arguments(words: []))
+        let own = ownName ?? (try? session.connection().activity())?.node ?? nodeName(Arguments(words: []), session)
         return (names.contains(own), names.filter { $0 != own })
     }
 
     /// Requests a clean shutdown of another node, which moves its resources away first.
-    func requestNodeShutdown(_ node: String) throws(CommandFailure) {
-        try connection().setAttribute(
-            node: node, name: "shutdown", value: String(facilities.now().seconds), lifetime: .reboot)
+    func requestShutdown(_ node: String) throws(CommandFailure) {
+        try session.connection().setAttribute(
+            node: node, name: "shutdown", value: String(session.facilities.now().seconds), lifetime: .reboot)
     }
 
     /// Waits until a node has left. There is no time limit, because resources may be slow to stop, but the user can
     /// interrupt.
     func waitForDeparture(of node: String) throws(CommandFailure) {
-        var progress = ShutdownProgress(of: node, self)
-        while let activity = try connection().activity(), activity.members.contains(node) {
+        var progress = ShutdownProgress(of: node, session)
+        while let activity = try session.connection().activity(), activity.members.contains(node) {
             progress.show(activity)
-            facilities.pause(.milliseconds(200))
-            if facilities.interruptions.isWaiting() {
-                console.progress("")
+            session.facilities.pause(.milliseconds(200))
+            if session.facilities.interruptions.isWaiting() {
+                session.console.progress("")
                 throw CommandFailure(.failure, "interrupted: \(node) is still shutting down")
             }
         }
-        console.progress("")
+        session.console.progress("")
     }
 }
 

@@ -235,7 +235,7 @@ struct FenceDeviceDialog {
         let outcome = answer.map {
             AgentOutcome(.exited($0.status), errorOutput: String(decoding: $0.text, as: UTF8.self))
         }
-        for warning in outcome?.warnings ?? [] { session.once("\(device.agent) warns: \(warning)", console.warning) }
+        for warning in outcome?.warnings ?? [] { session.console.warnOnce("\(device.agent) warns: \(warning)") }
         switch answer?.status {
         // A node has no access to the storage until it has been unfenced.
         case 0 where device.unfences, 2 where device.unfences: console.note("\(name) answers")

@@ -64,9 +64,8 @@ extension SBDTimeouts {
         device.parameters += added
         if !added.isEmpty {
             let settings = added.map { "\($0.name)=\($0.value)" }.joined(separator: " ")
-            session.once(
-                "sbd takes \(timeouts.messageWait) s (msgwait) to fence a node; using \(settings)", session.console.note
-            )
+            session.console.noteOnce(
+                "sbd takes \(timeouts.messageWait) s (msgwait) to fence a node; using \(settings)")
         }
         return device
     }

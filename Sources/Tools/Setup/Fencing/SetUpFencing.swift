@@ -12,7 +12,7 @@ internal import ToolSupport
 /// node, and optionally tests them.
 func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "setting up fencing")
-    try session.refuseConfirmWithin(of: "\"fencing setup\"")
+    try session.options.refuseConfirmWithin(of: "\"fencing setup\"")
     if arguments.word(0) == "witness" {
         return try setUpWitness(Array(arguments.words.dropFirst()), session, arguments)
     }
@@ -26,7 +26,7 @@ func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
             advice: "To proceed without confirmation, use --yes.")
     }
     if usesWatchdogs { try setUpWatchdogs(session, arguments) } else { try setUpDevices(session, arguments) }
-    if let warning = session.powerLossWarning(try session.clusterSnapshot(of: session.connection().document())) {
+    if let warning = powerLossWarning(try session.cluster.snapshot(of: session.connection().document()), session) {
         session.console.warning(warning)
     }
     try offerFencingTests(session, arguments)
@@ -35,8 +35,8 @@ func setUpFencing(_ session: Session, _ arguments: Arguments) throws {
 /// Offers to power-cycle every node whose fencing is untested. The local node comes last, because that disconnects the
 /// user.
 private func offerFencingTests(_ session: Session, _ arguments: Arguments) throws {
-    let present = try session.clusterSnapshot(of: session.connection().document())
-    let nodes = try session.fencedNodes([], present.status)
+    let present = try session.cluster.snapshot(of: session.connection().document())
+    let nodes = try fencedNodes([], present.status)
     let own = try session.connection().activity()?.node
     let untested = nodes.filter { !present.fencing().testStatus(of: $0).isGood }
     guard nodes.count > 1, !untested.isEmpty else { return }
@@ -47,7 +47,7 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
         + (order.last == own ? " Your connection to this node will be lost." : "")
     let console = session.console
     if arguments.has("for-real") {
-        try session.requireConsent(warning, isGiven: arguments.has("yes"))
+        try requireConsent(warning, isGiven: arguments.has("yes"), session)
     } else if !console.isTerminal || arguments.has("yes") || !console.confirms(warning + " Continue?") {
         return console.note(
             "fencing has not been tested yet. To test it, run: \(session.programName) fencing setup --for-real")
@@ -56,7 +56,7 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
     session.options.waits = true
     for node in order {
         // Wait until the devices have started and the resources moved by the previous test have settled.
-        try session.waitIfAsked()
+        try session.wait.ifAsked()
         try FencingTest(session, of: node)?.run(limit)
     }
 }
@@ -64,8 +64,8 @@ private func offerFencingTests(_ session: Session, _ arguments: Arguments) throw
 /// Adds a device for each node that has none. If all nodes have one, a named agent adds another to each, or to
 /// those for which there are values.
 private func setUpDevices(_ session: Session, _ arguments: Arguments) throws {
-    let present = try session.clusterSnapshot(of: session.connection().document())
-    let (fencing, all) = (present.fencing(), try session.fencedNodes([], present.status))
+    let present = try session.cluster.snapshot(of: session.connection().document())
+    let (fencing, all) = (present.fencing(), try fencedNodes([], present.status))
     let settings = try? LocalCorosyncConfiguration(session).settings
     let hasWitness = try session.connection().activity()?.witness != nil
     let hasRace = all.count == 2 && !hasWitness && settings?.quorum.device == nil
@@ -93,7 +93,7 @@ private func setUpDevices(_ session: Session, _ arguments: Arguments) throws {
     }
     let devices = try dialog.devices().map { try SBDTimeouts.added(to: $0, session) }
     var plan = try FencingPlan(
-        adding: devices, to: fencing, level: arguments.value("level"), takenIDs: try session.currentDraft().resourceIDs)
+        adding: devices, to: fencing, level: arguments.value("level"), takenIDs: try session.editor.draft().resourceIDs)
     guard !plan.devices.isEmpty else {
         return session.console.note(
             "every node already has this fence device, so nothing was changed. To change a parameter, use "
@@ -102,16 +102,16 @@ private func setUpDevices(_ session: Session, _ arguments: Arguments) throws {
     var slowest = Duration.zero
     for device in plan.devices { slowest = max(slowest, try dialog.check(device)) }
     if hasRace { plan.addHeadStart(among: all, queryTime: slowest) }
-    try session.requireConsent(
+    try requireConsent(
         "This will add \(list(plan.devices.map(\.id), last: "and")) to the configuration.",
-        isGiven: arguments.has("yes") || !session.console.isTerminal)
+        isGiven: arguments.has("yes") || !session.console.isTerminal, session)
     try write(plan, session)
     for note in plan.notes { session.console.note(note) }
 }
 
 private func write(_ plan: FencingPlan, _ session: Session) throws(CommandFailure) {
     // A plan that the configuration cannot take must leave no secrets behind.
-    var trial = try session.currentDraft()
+    var trial = try session.editor.draft()
     try plan.apply(to: &trial)
     let secrets = plan.devices.flatMap { device in
         device.parameters.filter { device.secrets.contains($0.name) }.map { (device: device.id, parameter: $0) }
@@ -122,17 +122,17 @@ private func write(_ plan: FencingPlan, _ session: Session) throws(CommandFailur
             try session.connection().perform(
                 .setSecret(resource: device, parameter: parameter.name, value: parameter.value))
         }
-        try session.edit(consequences: .show) { draft throws(CommandFailure) in
+        try session.editor.edit(consequences: .show) { draft throws(CommandFailure) in
             try plan.apply(to: &draft)
             if draft.clusterOption("fencing-enabled").flatMap({ Bool(flagText: $0) }) == false,
                 let name = draft.resetFencingEnabled()
             {
-                session.once("enabled fencing (\(name) was false)", session.console.note)
+                session.console.noteOnce("enabled fencing (\(name) was false)")
             }
         }
     } catch {
-        session.invalidateCachedCIB()
-        for (device, parameter) in secrets where (try? session.currentDraft())?.resourceIDs.contains(device) == false {
+        session.editor.invalidateCachedCIB()
+        for (device, parameter) in secrets where (try? session.editor.draft())?.resourceIDs.contains(device) == false {
             try? session.connection().perform(.setSecret(resource: device, parameter: parameter.name, value: nil))
         }
         throw error

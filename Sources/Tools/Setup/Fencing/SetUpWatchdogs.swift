@@ -29,12 +29,12 @@ func setUpWatchdogs(_ session: Session, _ arguments: Arguments) throws {
         )
     }
     let isConfigured = settings.resources.fencesByWatchdog && settings.resources.watchdogDevice == device
-    if isConfigured, try session.currentDraft().clusterOption("fencing-watchdog-timeout") != nil {
+    if isConfigured, try session.editor.draft().clusterOption("fencing-watchdog-timeout") != nil {
         return session.console.note("every node is already fenced by its watchdog")
     }
-    try session.requireConsent(
+    try requireConsent(
         "From now on, a node that loses quorum is reset by \(device). This restarts lockstepd on one node at a time, "
-            + "while resources keep running.", isGiven: arguments.has("yes") || !session.console.isTerminal)
+            + "while resources keep running.", isGiven: arguments.has("yes") || !session.console.isTerminal, session)
     let file = NodeDirectory(root: session.root).configuration
     try change.perform { () throws(CommandFailure) in
         for node in nodes {

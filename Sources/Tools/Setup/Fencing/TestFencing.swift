@@ -13,18 +13,18 @@ internal import ToolSupport
 func testFencing(_ session: Session, _ arguments: Arguments) throws {
     try session.requireCluster(for: "testing fencing")
     let document = try session.connection().document()
-    let present = try session.clusterSnapshot(of: document)
+    let present = try session.cluster.snapshot(of: document)
     let (status, fencing) = (present.status, present.fencing())
-    let nodes = try session.fencedNodes(arguments.words, status)
+    let nodes = try fencedNodes(arguments.words, status)
     if arguments.has("for-real") {
         guard !arguments.words.isEmpty, let node = nodes.first, nodes.count == 1 else {
             throw CommandFailure.usage("fencing test --for-real: specify exactly one node")
         }
         let limit = try rejoinTimeoutSeconds(arguments)
         try FencingTest(session, of: node)?.run(limit) { (warning) throws(CommandFailure) in
-            try session.requireConsent(warning, isGiven: arguments.has("yes"))
+            try requireConsent(warning, isGiven: arguments.has("yes"), session)
         }
-        let now = try session.clusterSnapshot(of: session.connection().document())
+        let now = try session.cluster.snapshot(of: session.connection().document())
         if let advice = try StatusWarnings(session).advice(on: now.fencing(), now.status) {
             session.console.note(advice)
         }
@@ -104,7 +104,7 @@ struct FencingTest {
         self.node = node
         self.activity = activity
         document = try session.connection().document()
-        let present = try session.clusterSnapshot(of: document)
+        let present = try session.cluster.snapshot(of: document)
         (status, fencing) = (present.status, present.fencing())
     }
 
@@ -147,7 +147,7 @@ struct FencingTest {
             )
         }
         session.console.note("\(node) has rejoined the cluster: the fencing test passed")
-        for device in try session.clusterSnapshot(of: session.connection().document()).fencing().devices {
+        for device in try session.cluster.snapshot(of: session.connection().document()).fencing().devices {
             guard let delay = device.automaticDelay, delay != fencing.device(device.id)?.automaticDelay else {
                 continue
             }
@@ -168,7 +168,7 @@ struct FencingTest {
         (session.options.waits, session.options.waitLimit) = (true, max(seconds, 600))
         session.console.note("moving resources off \(node) first, by putting it in standby until it reboots")
         try setStandby("on")
-        do { try session.waitIfAsked() } catch {
+        do { try session.wait.ifAsked() } catch {
             // A held interruption ends the process as soon as it is released.
             try? setStandby(nil)
             throw CommandFailure(error.code, error.message, advice: "\(node) was not fenced.")
@@ -276,7 +276,7 @@ struct FencingTest {
         do { try changed.apply(CIBChange([.transientAttribute("standby", "on", ofNode: id)], origin: origin)) } catch {
             throw CommandFailure(error)
         }
-        return try session.consequences(of: changed, insteadOf: document)
+        return try session.impact.consequences(of: changed, insteadOf: document)
     }
 
     /// Waits up to `limit` seconds for the fenced node to leave the cluster and rejoin, and returns whether it did.
@@ -307,15 +307,13 @@ struct FencingTest {
     }
 }
 
-extension Session {
-    /// Asks for confirmation on a terminal. Without a terminal, `--yes` or `--force` is required.
-    func requireConsent(_ warning: String, isGiven: Bool) throws(CommandFailure) {
-        if isGiven || options.forces { return }
-        guard console.isTerminal else {
-            throw CommandFailure(
-                .usage, warning + " Cannot ask for confirmation without a terminal",
-                advice: "To proceed without confirmation, use --yes.")
-        }
-        guard console.confirms(warning + " Continue?") else { throw CommandFailure(.failure, "nothing was done") }
+/// Asks for confirmation on a terminal. Without a terminal, `--yes` or `--force` is required.
+func requireConsent(_ warning: String, isGiven: Bool, _ session: Session) throws(CommandFailure) {
+    if isGiven || session.options.forces { return }
+    guard session.console.isTerminal else {
+        throw CommandFailure(
+            .usage, warning + " Cannot ask for confirmation without a terminal",
+            advice: "To proceed without confirmation, use --yes.")
     }
+    guard session.console.confirms(warning + " Continue?") else { throw CommandFailure(.failure, "nothing was done") }
 }

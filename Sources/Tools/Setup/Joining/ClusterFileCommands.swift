@@ -104,7 +104,7 @@ let newKeyCommand = Command(
 @discardableResult private func changeFiles(
     _ step: ClusterFileChange.Step, _ session: Session
 ) throws(CommandFailure) -> Bool {
-    try session.refuseConfirmWithin(of: "changes to corosync.conf or the cluster key")
+    try session.options.refuseConfirmWithin(of: "changes to corosync.conf or the cluster key")
     let cluster = try LocalCorosyncConfiguration(session)
     let change = ClusterFileChange(step, basis: cluster.settings.nodeListDigest)
     guard (try? session.connection().activity()) != nil else {

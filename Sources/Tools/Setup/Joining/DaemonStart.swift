@@ -44,11 +44,11 @@ func startDaemon(_ session: Session, enables: Bool) throws(CommandFailure) {
     let advice =
         "For details, run: "
         + (hasServiceManager(session) ? "journalctl -u lockstepd -n 20" : "tail \(session.logFile)")
-    guard session.activity(within: 30, where: { _ in true }) != nil else {
+    guard session.wait.forActivity(within: 30, where: { _ in true }) != nil else {
         throw CommandFailure(.timeout, "lockstepd was started but has not responded after 30 s", advice: advice)
     }
     // Wait for a DC, because the next command probably needs a working cluster.
-    if session.activity(within: 10, where: { $0.controller != nil }) != nil { return }
+    if session.wait.forActivity(within: 10, where: { $0.controller != nil }) != nil { return }
     guard (try? session.connection().activity()) != nil else {
         throw CommandFailure(.failure, "lockstepd exited shortly after starting", advice: advice)
     }

@@ -76,7 +76,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     let selection = AddressSelection(arguments)
     let known = InterfaceAddress.ofLocalHost(reachableOnly: true)
     let addresses = try selection.chosen(from: known, usual: NetworkInterfaces.address(isIPv6: selection.wantsIPv6))
-    let name = session.nodeName(arguments)
+    let name = nodeName(arguments, session)
     guard Admission.isUsable(name) else {
         throw CommandFailure(
             .configuration, "\"\(name)\" is not a valid node name",
@@ -87,7 +87,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
         throw .usage("invalid value \"\(cluster)\" for --name, expected a name without spaces or braces")
     }
     for address in addresses { try requireFreePort(UInt16(LinkSettings.defaultPort), at: address.address) }
-    session.warnOfFirewalls(isInviting: true)
+    warnOfFirewalls(isInviting: true, session)
     let directory = NodeDirectory(root: session.root)
     let text = InitialCorosyncConfiguration(clusterName: cluster, nodeName: name, addresses: addresses.map(\.address))
         .text
@@ -105,7 +105,7 @@ private func beginCluster(_ session: Session, _ arguments: Arguments) throws(Com
     }
     // Use crmsh's initial defaults: resources do not fail back when a node returns, and they move after repeated
     // failures.
-    try session.edit { draft throws(CommandFailure) in
+    try session.editor.edit { draft throws(CommandFailure) in
         try draft.add(
             try parseStatement([
                 "rsc_defaults", "rsc-options:", "resource-stickiness=1", "migration-threshold=3", "failure-timeout=1h",

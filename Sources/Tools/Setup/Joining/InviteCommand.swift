@@ -35,7 +35,7 @@ let inviteCommand = Command(
             "cluster invite: unexpected argument \"\(word)\"", advice: "An invitation does not name a host.")
     }
     if arguments.has("withdraw") { return withdrawInvitations(session) }
-    if !arguments.has("port") { session.warnOfFirewalls(isInviting: true) }
+    if !arguments.has("port") { warnOfFirewalls(isInviting: true, session) }
     try invite(session, arguments)
 }.checkingOwnArguments
 
@@ -160,7 +160,7 @@ private func serveJoiningHost(_ invitations: InvitationStore, _ session: Session
         return invitations.secret(named: given)
     }
     guard let line, invitations.claim(name) else {
-        return session.logSecurityEvent("join from \(address) refused: no valid token", isWarning: true)
+        return logSecurityEvent("join from \(address) refused: no valid token", isWarning: true, session)
     }
     let subject = "join from \(address) with invitation \(name)"
     var hasSentKey = false
@@ -172,15 +172,15 @@ private func serveJoiningHost(_ invitations: InvitationStore, _ session: Session
                 throw JoinRefusal(
                     "this token was already used by \(owner). For a new one, run on a cluster node: crm cluster invite")
             }
-            if !hasSentKey { session.logSecurityEvent("\(subject): sending the cluster key to \(node)") }
+            if !hasSentKey { logSecurityEvent("\(subject): sending the cluster key to \(node)", session) }
             hasSentKey = true
         }
         invitations.withdraw(name)
-        session.logSecurityEvent("\(subject) succeeded")
+        logSecurityEvent("\(subject) succeeded", session)
     } catch {
         invitations.releaseInvitation(name)
         let advice = ". That host has the cluster key; if you do not trust it, run: crm cluster key --new"
-        session.logSecurityEvent("\(subject) failed: \(error)\(hasSentKey ? advice : "")", isWarning: true)
+        logSecurityEvent("\(subject) failed: \(error)\(hasSentKey ? advice : "")", isWarning: true, session)
         if !(error is JoinConnectionError) { try? line.send(JoinAnswer.refusal("\(error)").json) }
     }
 }
@@ -199,7 +199,7 @@ private func receive(_ line: JoinConnection, _ session: Session, authorize: (Str
         let admission = try Admission(of: request, to: present.settings, online: online)
         let offer = JoinAnswer.offer(
             try present.files(configuration: try admission.configuration(after: present)), clock: Int64(time(nil)),
-            units: try session.currentDraft().competingUnits)
+            units: try session.editor.draft().competingUnits)
         try authorize(request.name)
         try line.send(offer.json)
         guard try line.receive(within: .seconds(60))["ready"]?.bool == true else {

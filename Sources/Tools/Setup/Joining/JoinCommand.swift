@@ -26,10 +26,10 @@ let joinCommand = Command(
     // If an interrupted attempt already installed the files, only the daemon remains to be started.
     if let word = typed, let token = try? InvitationToken(reading: word),
         (try? session.connection().activity()) == nil, let present = try? LocalCorosyncConfiguration(session).settings,
-        present.node(named: session.nodeName(arguments)) != nil,
+        present.node(named: nodeName(arguments, session)) != nil,
         present.nodes.contains(where: { $0.addresses.contains { $0.address == token.host } })
     {
-        return try begin(session, session.nodeName(arguments), isQuiet: arguments.has("quiet"))
+        return try begin(session, nodeName(arguments, session), isQuiet: arguments.has("quiet"))
     }
     let machine = try NewNodeSetup(session)
     let token: InvitationToken
@@ -65,7 +65,7 @@ private func join(
     let known = InterfaceAddress.ofLocalHost(reachableOnly: true)
     let likely = known.filter { $0.address == usual } + known.filter { $0.address != usual }
     let request = JoinRequest(
-        name: session.nodeName(arguments),
+        name: nodeName(arguments, session),
         addresses: try selection.isEmpty ? likely : selection.chosen(from: known, usual: usual),
         isChosen: !selection.isEmpty)
     var prepared: NodeFiles?
@@ -93,7 +93,7 @@ private func join(
                 do throws(CommandFailure) {
                     try establish(prepared, on: machine, session)
                     try? line.send(.object(["done": .bool(true)]))
-                    if hasServiceManager(session) { session.disableUnits(units, alsoStop: true) }
+                    if hasServiceManager(session) { CompetingUnits(session).disable(units, alsoStop: true) }
                     return try begin(session, request.name, isQuiet: arguments.has("quiet"))
                 } catch {
                     let remedy =
@@ -156,7 +156,7 @@ private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Se
                 + unresolvable.joined(separator: ", "),
             advice: "Add them to /etc/hosts, then join again.")
     }
-    session.warnOfFirewalls()
+    warnOfFirewalls(session)
     let difference = abs(Int64(time(nil)) - clock)
     if difference > 2 {
         session.console.warning(
@@ -168,7 +168,7 @@ private func check(_ files: NodeFiles, clock: Int64, name: String, _ session: Se
 /// Starts the new node and waits until it has joined the others with quorum.
 private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(CommandFailure) {
     try startDaemon(session, enables: true)
-    guard let activity = session.activity(within: 30, where: { $0.members.count > 1 && $0.isQuorate }) else {
+    guard let activity = session.wait.forActivity(within: 30, where: { $0.members.count > 1 && $0.isQuorate }) else {
         throw CommandFailure(
             .timeout, "\(name) has started but has not formed a quorate cluster with the other nodes after 30 s",
             advice:
@@ -179,7 +179,7 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
     let others = activity.members.filter { $0 != activity.node }
     session.console.note("\(activity.node) has joined the cluster with \(list(others, last: "and"))")
     // Report anything that still prevents resources from starting, as `status` would.
-    if let status = try? session.status() {
+    if let status = try? session.cluster.status() {
         for obstacle in StatusWarnings(session).obstacles(status, activity) { session.console.note(obstacle) }
     }
     if let clocks = StatusWarnings(session).clockWarning(activity) { session.console.note(clocks) }

@@ -27,7 +27,7 @@ let removeCommand = Command(
         guard names.isEmpty else { throw CommandFailure.usage("cluster remove: specify either nodes or --qdevice") }
         return try removeQuorumDevice(session, isQuiet: arguments.has("quiet"))
     }
-    try session.refuseConfirmWithin(of: "the removal of a node")
+    try session.options.refuseConfirmWithin(of: "the removal of a node")
     if names.isEmpty, session.options.forces { return try discardConfiguration(session) }
     guard !names.isEmpty else { throw CommandFailure.usage("cluster remove: no node specified") }
     for name in names { try remove(name, session, arguments) }
@@ -68,8 +68,8 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
         // Stop the node only if the change was rejected because it is still running, never for a change that would fail
         // anyway.
         guard error.code == .dataError, activity.members.contains(node.name) else { throw error }
-        try session.requestNodeShutdown(node.name)
-        try session.waitForDeparture(of: node.name)
+        try NodeControl(session).requestShutdown(node.name)
+        try NodeControl(session).waitForDeparture(of: node.name)
         try witness?.waitUntilSafe()
         try confirmIfForced(node.name, session)
         try session.connection().perform(.changeFiles(change))
@@ -80,7 +80,7 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
     try witness?.finish()
     guard !arguments.has("quiet") else { return }
     session.console.note("removed \(node.name) from the cluster")
-    let fencing = try session.clusterSnapshot(of: session.connection().document()).fencing()
+    let fencing = try session.cluster.snapshot(of: session.connection().document()).fencing()
     for device in fencing.devices where device["pcmk_host_list"] == node.name {
         session.console.note(
             "fence device \(device.id) is needed only if a host named \(node.name) joins again. Otherwise, run: \(program) --force configure delete \(device.id)"
@@ -94,7 +94,7 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
 /// With `--force`, confirms that a node holds nothing. The daemon would otherwise refuse to remove it.
 private func confirmIfForced(_ name: String, _ session: Session) throws(CommandFailure) {
     // Right after a node has left, the daemon does not know yet what it has left behind.
-    let activity = session.activity(within: 5) { $0.phase != .joining }
+    let activity = session.wait.forActivity(within: 5) { $0.phase != .joining }
     guard session.options.forces, let work = activity?.unreleasedWork.first(where: { $0.node == name }) else { return }
     session.console.warning(
         "\(work.problem). Because of --force, it counts as powered off. If it is not, its work runs twice.")
@@ -115,7 +115,7 @@ private func requireLastingQuorum(without name: String, _ settings: ClusterSetti
 /// Reports what happens to the resources of a running node. Refuses if any would stay active, because the cluster
 /// forgets them with the node and could start them a second time.
 private func checkResources(on name: String, _ session: Session, _ arguments: Arguments) throws(CommandFailure) {
-    if let left = ResourcesLeftRunning(on: name, in: try session.status()) {
+    if let left = ResourcesLeftRunning(on: name, in: try session.cluster.status()) {
         guard session.options.forces else {
             throw CommandFailure(
                 .unsafe, "cannot remove \(name): \(left.description)",
@@ -124,7 +124,7 @@ private func checkResources(on name: String, _ session: Session, _ arguments: Ar
         }
         session.console.warning("\(left.description). Stop them by hand, or they could run twice")
     }
-    if !arguments.has("quiet") { try session.reportImpact([(name, "shutdown", "1")], in: session.currentDraft()) }
+    if !arguments.has("quiet") { try session.impact.report([(name, "shutdown", "1")], in: session.editor.draft()) }
 }
 
 /// Removes the node from the CIB. Another member may already have done so.

@@ -29,11 +29,9 @@ let addressOptions = [
     CommandOption("interface", "i", value: "IF", "Use the address of this interface (repeat for each link)"),
 ]
 
-extension Session {
-    /// Returns this host's node name: the value of `--as`, or the host name without its domain.
-    func nodeName(_ arguments: Arguments) -> String {
-        arguments.value("as") ?? String(facilities.hostName.prefix { $0 != "." })
-    }
+/// Returns this host's node name: the value of `--as`, or the host name without its domain.
+func nodeName(_ arguments: Arguments, _ session: Session) -> String {
+    arguments.value("as") ?? String(session.facilities.hostName.prefix { $0 != "." })
 }
 
 /// crmsh's options for choosing between an SSH agent and keys of its own.

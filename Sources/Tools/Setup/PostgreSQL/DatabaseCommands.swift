@@ -58,7 +58,7 @@ private func target(_ arguments: Arguments, _ session: Session) throws(CommandFa
 ) {
     let watch = try DatabaseWatch(arguments.word(0), session)
     guard let node = arguments.word(1) else { return (watch, nil) }
-    return (watch, try session.currentDraft().requireNode(node)["uname"])
+    return (watch, try session.editor.draft().requireNode(node)["uname"])
 }
 
 private func showStatus(_ session: Session, _ arguments: Arguments) throws {
@@ -80,7 +80,7 @@ private func showStatus(_ session: Session, _ arguments: Arguments) throws {
 
 /// Returns the primary's name, provided that the cluster would carry out a change now.
 private func requirePrimary(_ database: DatabaseOverview, _ session: Session) throws(CommandFailure) -> String {
-    let status = try session.status()
+    let status = try session.cluster.status()
     let isHeld = status.nodes.contains(where: \.isInMaintenance) || database.state.facts.isUnmanaged
     guard let primary = database.primary, !isHeld else {
         throw CommandFailure(
@@ -128,8 +128,8 @@ private func switchOver(
     let constraint = XMLElement(
         "rsc_location", ["id": "cli-prefer-\(id)", "rsc": id, "role": "Promoted", "node": node, "score": "INFINITY"])
     func setConstraint(_ isPresent: Bool) throws(CommandFailure) {
-        session.invalidateCachedCIB()
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        session.editor.invalidateCachedCIB()
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             draft.configuration.withChild("constraints") { constraints in
                 constraints.removeChildren { $0.id == constraint.id }
                 if isPresent { constraints.append(.element(constraint)) }
@@ -150,7 +150,7 @@ private func switchOver(
 private func requireNoPreference(against node: String, _ database: DatabaseOverview, _ session: Session)
     throws(CommandFailure)
 {
-    let constraints = try session.currentDraft().configuration.child("constraints")?.children ?? []
+    let constraints = try session.editor.draft().configuration.child("constraints")?.children ?? []
     let related = [database.id] + constraints.filter { $0["with-rsc"] == database.id }.compactMap { $0["rsc"] }
     let preference = constraints.first { constraint in
         guard constraint.name == "rsc_location", related.contains(constraint["rsc"] ?? ""),
@@ -187,7 +187,7 @@ private func restart(_ session: Session, _ arguments: Arguments) throws {
         let limit = session.options.waitLimit
         session.options.waitLimit = max(limit, 600)
         defer { session.options.waitLimit = limit }
-        session.invalidateCachedCIB()
+        session.editor.invalidateCachedCIB()
         try session.console.muted { try restartInstance(of: watch.id, on: node, session) }
         try watch.awaitReplication(on: [node])
     }

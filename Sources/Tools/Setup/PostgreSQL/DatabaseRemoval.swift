@@ -22,7 +22,7 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
     }
     // This fails for a user who could delete the resources, but not hand the database back.
     try DatabaseTask.survey.run(on: primary, database.parameters, nil, session)
-    let draft = try session.currentDraft()
+    let draft = try session.editor.draft()
     let constraints = draft.configuration.child("constraints")?.children ?? []
     let addresses = constraints.filter {
         $0["with-rsc"] == id && $0.id?.hasPrefix("\($0["rsc"] ?? "")-with-") == true
@@ -69,7 +69,7 @@ func stopAndDelete(_ database: DatabaseOverview, addresses: [String], _ session:
     let (id, advice) = (database.id, "Nothing was deleted. To find out why, run: \(session.programName) status")
     session.options.waitLimit = max(session.options.waitLimit, 600)
     let stopped = try stopForRemoval([id] + addresses, wereRunning: true, session) {
-        try session.waitUntilIdle(advice: advice)
+        try session.wait.untilIdle(advice: advice)
         return try DatabaseWatch(id, session).wait(for: "\(id) to stop") {
             $0.nodes.allSatisfy { $0.state == nil || $0.state == .stopped }
         }
@@ -77,8 +77,8 @@ func stopAndDelete(_ database: DatabaseOverview, addresses: [String], _ session:
     guard let last = stopped.state.facts.record?.primary else {
         throw CommandFailure(.failure, ClusterFacts.Obstacle.noRecord.reason, advice: advice)
     }
-    session.invalidateCachedCIB()
-    try session.edit(checks: false) { draft throws(CommandFailure) in
+    session.editor.invalidateCachedCIB()
+    try session.editor.edit(checks: false) { draft throws(CommandFailure) in
         for resource in addresses + [database.primitive] { _ = try draft.delete(resource) }
     }
     return last

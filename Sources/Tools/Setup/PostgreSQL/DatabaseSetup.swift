@@ -34,7 +34,7 @@ package struct DatabaseSetup: SetupProcedure {
     package init(_ request: DatabaseRequest, _ session: Session) throws {
         (self.request, self.session) = (request, session)
         let activity = try requireWorkingCluster(for: "setting up PostgreSQL", session)
-        var draft = try session.currentDraft()
+        var draft = try session.editor.draft()
         let reader = ConfigurationReader(draft.configuration)
         source = activity.node
         do throws(CommandFailure) {
@@ -77,7 +77,7 @@ package struct DatabaseSetup: SetupProcedure {
     private static func checkCluster(_ activity: NodeStatus, _ reader: ConfigurationReader, _ session: Session)
         throws(CommandFailure)
     {
-        let nodes = try session.status().nodes.filter { $0.kind == .member }
+        let nodes = try session.cluster.status().nodes.filter { $0.kind == .member }
         if let node = nodes.first(where: { !$0.isOnline || $0.isStandby }) {
             throw CommandFailure(
                 .unavailable, "\(node.name) is \(node.isOnline ? "in standby" : "offline"), so it cannot run PostgreSQL"
@@ -149,8 +149,8 @@ package struct DatabaseSetup: SetupProcedure {
         session.facilities.interruptions.hold()
         defer { session.facilities.interruptions.release() }
         if own.needsRestart { try stopServer(on: source) }
-        session.invalidateCachedCIB()
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        session.editor.invalidateCachedCIB()
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             for statement in statements { try draft.add(statement) }
         }
     }
@@ -162,7 +162,7 @@ package struct DatabaseSetup: SetupProcedure {
         defer { session.facilities.interruptions.release() }
         var outcome: String
         do {
-            session.invalidateCachedCIB()
+            session.editor.invalidateCachedCIB()
             if let database = try DatabaseOverview.all(session).first(where: { $0.id == request.id }) {
                 guard database.primary == nil, database.state.facts.record?.holders == [source] else { return cause }
                 let last = try stopAndDelete(database, addresses: addresses, session)
@@ -190,7 +190,7 @@ package struct DatabaseSetup: SetupProcedure {
         }
         try DatabaseTask.prepare.run(on: source, parameters, nodeCount, session)
         let prepared = DatabaseSurvey(try DatabaseTask.survey.run(on: source, parameters, nil, session))
-        let old = ReplicationRecord(of: request.primitive, in: try session.currentDraft().configuration)
+        let old = ReplicationRecord(of: request.primitive, in: try session.editor.draft().configuration)
         let record = ReplicationRecord(
             choosing: source, system: prepared.system ?? "", timelines: [prepared.timeline], after: old?.version,
             at: session.facilities.now().seconds)

@@ -48,8 +48,8 @@ struct DatabaseWatch {
     {
         var (quiet, shown) = (0, [NodeReport.State?]())
         defer { session.console.progress("") }
-        session.invalidateCachedCIB()
-        let failures = try session.status().failures.map(\.changed)
+        session.editor.invalidateCachedCIB()
+        let failures = try session.cluster.status().failures.map(\.changed)
         for poll in 0... {
             let (database, isSettled) = (try read(), try session.connection().activity()?.isSettled == true)
             if isReached(database), isSettled || poll > 50 { return database }
@@ -65,15 +65,15 @@ struct DatabaseWatch {
             shown = pending.map(\.state)
             let isWorking = !isSettled || isRepairing || pending.contains { $0.state == .starting || $0.lag ?? 0 > 0 }
             quiet = isWorking ? 0 : quiet + 1
-            session.invalidateCachedCIB()
-            let status = poll.isMultiple(of: 10) ? try session.status() : nil
+            session.editor.invalidateCachedCIB()
+            let status = poll.isMultiple(of: 10) ? try session.cluster.status() : nil
             let hasFailed = status?.failures.contains {
                 $0.name.resource.hasPrefix(database.primitive) && !failures.contains($0.changed)
             }
             if quiet > Self.patience || hasFailed == true
                 || pending.contains(where: { $0.state == .blocked }) && quiet > 30
             {
-                let reasons = StatusWarnings(session).failureLines(try session.status()) + database.lines
+                let reasons = StatusWarnings(session).failureLines(try session.cluster.status()) + database.lines
                 throw CommandFailure(
                     .failure, (["gave up waiting for \(goal)"] + reasons).joined(separator: "\n"),
                     advice: "The cluster keeps trying. To follow that, run: \(session.programName) postgresql status")

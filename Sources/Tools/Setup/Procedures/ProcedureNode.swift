@@ -29,7 +29,7 @@ extension ProcedureNode {
         let addresses = InterfaceAddress.ofLocalHost().map(\.address)
         let own =
             configured.first {
-                [session.facilities.hostName, session.nodeName(Arguments(words: []))].contains($0.name)
+                [session.facilities.hostName, nodeName(Arguments(words: []), session)].contains($0.name)
             }
             ?? configured.first { node in
                 let resolved = node.addresses.flatMap { (try? HostAddress.all(of: $0.address)) ?? [] }

@@ -34,7 +34,7 @@ struct ProtectPlanner {
     }
 
     private func proposal() throws -> ConfigurationDraft {
-        var draft = try session.currentDraft()
+        var draft = try session.editor.draft()
         try write(to: &draft)
         // The survey gives better advice about a missing unit or agent than the check before a commit.
         let known = Set(draft.base.verify().map(\.message))
@@ -111,11 +111,11 @@ struct ProtectPlanner {
         }
     }
 
-    private func lastNode() throws -> String? { try session.currentDraft().catalog.lastNode(of: id) }
+    private func lastNode() throws -> String? { try session.editor.draft().catalog.lastNode(of: id) }
 
     /// Returns why the change would stop the application, or would move something that is running.
     private func placementProblems(_ survey: NodeSurvey) throws -> [String] {
-        let (status, catalog, program) = (try session.status(), try proposal().catalog, session.programName)
+        let (status, catalog, program) = (try session.cluster.status(), try proposal().catalog, session.programName)
         var nodes = survey.running.isEmpty ? [application.home].compactMap(\.self) : survey.running
         var whereabouts = "\(id) \(survey.running.isEmpty ? "stays" : "is running") on"
         var problems = status.nodes.filter { existing == nil && $0.isStandby && nodes.contains($0.name) }.map {
@@ -170,9 +170,10 @@ struct ProtectPlanner {
                 )
             }
         } else {
-            var first = try session.currentDraft()
+            var first = try session.editor.draft()
             _ = try writeFirstStep(to: &first, survey)
-            let effects = try session.consequences(of: try CIBDocument(first.edited), insteadOf: first.base).phrases
+            let effects = try session.impact.consequences(of: try CIBDocument(first.edited), insteadOf: first.base)
+                .phrases
             steps.append(
                 effects.isEmpty
                     ? "Update \(id) without restarting it." : "Update \(id), which \(list(effects, last: "and")).")

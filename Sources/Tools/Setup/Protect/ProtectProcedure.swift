@@ -21,7 +21,7 @@ struct ProtectProcedure: SetupProcedure {
 
     /// Checks the cluster and all nodes, without changing anything.
     init(_ arguments: Arguments, _ session: Session) throws {
-        let request = try ProtectRequest(arguments, try session.currentDraft().catalog, session)
+        let request = try ProtectRequest(arguments, try session.editor.draft().catalog, session)
         let activity = try requireWorkingCluster(for: "protecting an application", session)
         (self.session, self.activity, planner) = (session, activity, ProtectPlanner(request, activity, session))
         let others = activity.members.filter { $0 != activity.node }
@@ -38,7 +38,7 @@ struct ProtectProcedure: SetupProcedure {
             session.console.note("the other nodes can be checked fully only after these files have been copied")
         }
         return try planner.plan(survey)
-            ?? SetupPlan(checked: activity.members, steps: [], draft: try session.currentDraft())
+            ?? SetupPlan(checked: activity.members, steps: [], draft: try session.editor.draft())
     }
 
     func run() throws -> String {
@@ -55,7 +55,7 @@ struct ProtectProcedure: SetupProcedure {
         }
         try plan.show(on: session.console)
         try confirm(session, "")
-        let (earlier, options) = (try session.status(), session.options)
+        let (earlier, options) = (try session.cluster.status(), session.options)
         (session.options.waits, session.options.waitLimit) = (false, max(options.waitLimit, 600))
         defer { session.options = options }
         try apply(planner, survey)
@@ -67,8 +67,8 @@ struct ProtectProcedure: SetupProcedure {
 
     private func apply(_ planner: ProtectPlanner, _ survey: NodeSurvey) throws {
         var late: [String] = []
-        session.invalidateCachedCIB()
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        session.editor.invalidateCachedCIB()
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             late = try planner.writeFirstStep(to: &draft, survey)
         }
         for (node, unit) in survey.inspection.details(.unitEnabled, id) {
@@ -76,19 +76,19 @@ struct ProtectProcedure: SetupProcedure {
         }
         try awaitResult()
         // If this step is missed, the status says so, and the same command makes up for it.
-        let status = try session.status()
+        let status = try session.cluster.status()
         guard !late.isEmpty, late.allSatisfy({ !status.places(of: $0).isEmpty }) || status.places(of: id).isEmpty else {
             return
         }
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             for address in late { try draft.move(address, to: (isAfter: false, member: id)) }
         }
     }
 
     private func awaitResult() throws(CommandFailure) {
-        try session.waitUntilIdle(
+        try session.wait.untilIdle(
             advice: "The configuration was changed. To check progress, run: \(session.programName) status")
-        session.invalidateCachedCIB()
+        session.editor.invalidateCachedCIB()
     }
 
     private func announce(_ sentence: String) -> String {
@@ -97,7 +97,9 @@ struct ProtectProcedure: SetupProcedure {
     }
 
     private func reportResult(since earlier: ClusterStatus) throws -> String {
-        let (status, catalog, program) = (try session.status(), try session.currentDraft().catalog, session.programName)
+        let (status, catalog, program) = (
+            try session.cluster.status(), try session.editor.draft().catalog, session.programName
+        )
         let application = catalog.application(id) ?? planner.application
         if catalog.primitive(id)?.isDisabled == true {
             return announce(

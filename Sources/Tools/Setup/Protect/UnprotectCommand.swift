@@ -42,7 +42,7 @@ package struct UnprotectProcedure: SetupProcedure {
     /// Checks that the application can be removed, without changing anything. `name` is its ID or its unit.
     package init(_ name: String, _ session: Session) throws {
         _ = try requireWorkingCluster(for: "removing an application", session)
-        let (draft, status, program) = (try session.currentDraft(), try session.status(), session.programName)
+        let (draft, status, program) = (try session.editor.draft(), try session.cluster.status(), session.programName)
         let catalog = draft.catalog
         let id =
             draft.resource(name) == nil
@@ -85,7 +85,7 @@ package struct UnprotectProcedure: SetupProcedure {
     private var unit: String? { storage.isEmpty && !nodes.isEmpty ? workload?.unit : nil }
 
     package func plan() throws -> SetupPlan {
-        var draft = try session.currentDraft()
+        var draft = try session.editor.draft()
         let ids = try draft.detachApplication(id)
         for resource in ids { _ = try draft.delete(resource) }
         var steps = ["Stop \(list(ids, last: "and"))."]
@@ -138,15 +138,15 @@ package struct UnprotectProcedure: SetupProcedure {
     private func stopAndDelete() throws -> [String] {
         var ids: [String] = []
         session.options.waitLimit = max(session.options.waitLimit, 600)
-        try session.edit(checks: false) { draft throws(CommandFailure) in ids = try draft.detachApplication(id) }
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in ids = try draft.detachApplication(id) }
         let advice = "Nothing was deleted. To find out why, run: \(session.programName) status"
-        try stopForRemoval(ids, wereRunning: !nodes.isEmpty, session) { try session.waitUntilIdle(advice: advice) }
-        session.invalidateCachedCIB()
+        try stopForRemoval(ids, wereRunning: !nodes.isEmpty, session) { try session.wait.untilIdle(advice: advice) }
+        session.editor.invalidateCachedCIB()
         for resource in ids {
-            guard let place = try session.status().places(of: resource).first else { continue }
+            guard let place = try session.cluster.status().places(of: resource).first else { continue }
             throw CommandFailure(.failure, "\(resource) did not stop on \(place.node)", advice: advice)
         }
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             for resource in ids { _ = try draft.delete(resource) }
         }
         return ids
@@ -154,7 +154,7 @@ package struct UnprotectProcedure: SetupProcedure {
 
     /// - Parameter dependents: The services that systemd has stopped together with the unit.
     private func handBack(_ unit: String, with dependents: [String], on node: String) throws {
-        let catalog = try session.currentDraft().catalog
+        let catalog = try session.editor.draft().catalog
         for each in [unit] + dependents.filter({ catalog.resource(ofUnit: $0) == nil }) {
             do throws(CommandFailure) {
                 _ = try session.connection().ask(node, NodeTask(.unit, [each == unit ? "enable-now" : "start", each]))

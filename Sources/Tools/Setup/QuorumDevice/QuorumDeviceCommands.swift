@@ -47,7 +47,7 @@ func addQuorumDevice(_ session: Session, _ arguments: Arguments) throws(CommandF
                 try node.waitUntilConnected(to: options.host)
             }
         }
-        guard session.activity(within: 30, where: { !$0.lacksDeviceVotes }) != nil else {
+        guard session.wait.forActivity(within: 30, where: { !$0.lacksDeviceVotes }) != nil else {
             throw CommandFailure(
                 .timeout, "\(options.host) has not voted for the cluster after 30 s",
                 advice: "For details, run on \(options.host): journalctl -u corosync-qnetd")

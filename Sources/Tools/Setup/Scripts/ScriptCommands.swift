@@ -88,11 +88,11 @@ private func runServiceScript(_ session: Session, _ arguments: Arguments) throws
     let lines = try chosen(arguments).lines(Array(arguments.words.dropFirst()))
     let statements = try lines.map { (line) throws(CommandFailure) in
         let statement = try parseStatement(line)
-        try session.requireAgent(of: statement.element)
+        try AgentChecks(session).requireAgent(of: statement.element)
         try requireSoftware(of: statement.element, session)
         return statement
     }
-    try session.edit(consequences: .show) { draft throws(CommandFailure) in
+    try session.editor.edit(consequences: .show) { draft throws(CommandFailure) in
         for statement in statements { try draft.add(statement) }
     }
     let agents = statements.compactMap { AgentReference(of: $0.element) }
@@ -100,7 +100,7 @@ private func runServiceScript(_ session: Session, _ arguments: Arguments) throws
     guard !units.isEmpty, hasServiceManager(session), let activity = try session.connection().activity() else { return }
     // A service that may stay where it is keeps running; the cluster will find it by probing.
     let isCloned = lines.contains { $0.first == "clone" }
-    for unit in session.disableUnits(units, alsoStop: false) {
+    for unit in CompetingUnits(session).disable(units, alsoStop: false) {
         if !isCloned, runShellLine("systemctl is-active --quiet \"$1\"", unit) {
             session.console.note(
                 "\(unit) is already running on this node; the cluster may restart it when it takes it over")

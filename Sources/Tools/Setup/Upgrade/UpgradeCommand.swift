@@ -31,17 +31,17 @@ private func upgrade(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure.usage("cluster upgrade: --timeout expects a number of seconds")
     }
     try session.requireCluster(for: "cluster upgrade")
-    try session.refuseConfirmWithin(of: "a rolling upgrade")
+    try session.options.refuseConfirmWithin(of: "a rolling upgrade")
     guard session.root == nil, geteuid() == 0 else {
         throw CommandFailure(.unavailable, "cluster upgrade must run as root on a cluster node, without --root")
     }
-    guard session.draft == nil else {
+    guard session.editor.pending == nil else {
         throw CommandFailure(.unavailable, "cluster upgrade: commit or discard the pending changes first")
     }
     // The temporary settings must take effect at once, also in a script.
-    let wasBatch = session.isBatch
-    session.isBatch = false
-    defer { session.isBatch = wasBatch }
+    let wasBatch = session.editor.isBatch
+    session.editor.isBatch = false
+    defer { session.editor.isBatch = wasBatch }
 
     let cluster = try UpgradingCluster(session, timeout: timeout)
     if arguments.has("resume") || arguments.has("abort") { return try takeOver(cluster, session, arguments) }
@@ -106,7 +106,7 @@ private func start(
             .unsafe, "a migration is unfinished", advice: "To finish it, run: lockstep cluster migrate")
     }
     let health = try cluster.health()
-    let (includesLocal, others) = try session.nodes(arguments.words)
+    let (includesLocal, others) = try NodeControl(session).select(arguments.words)
     var record = UpgradeRecord(pending: others.uniqued + (includesLocal ? [cluster.local.name] : []))
     (record.plan, record.acceptedFailures) = (plan, health.failures)
     try check(record, health, cluster, console)

@@ -119,8 +119,8 @@ struct UpgradingCluster {
     func requireOwnership() throws(CommandFailure) { try local.change("true", to: "continue") }
 
     func edit(_ change: (inout ConfigurationDraft) throws(CommandFailure) -> Void) throws(CommandFailure) {
-        session.invalidateCachedCIB()
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        session.editor.invalidateCachedCIB()
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             try requireOwnership()
             try change(&draft)
         }

@@ -89,20 +89,20 @@ func removeWitness(_ session: Session, _ arguments: Arguments) throws {
             advice: "To remove a fence device, run: \(session.programName) configure delete ID")
     }
     try session.requireCluster(for: "removing the witness")
-    try session.refuseConfirmWithin(of: "\"fencing remove\"")
+    try session.options.refuseConfirmWithin(of: "\"fencing remove\"")
     let local = try LocalCorosyncConfiguration(session)
     guard let witness = local.settings.witness else { return session.console.note("the cluster has no witness") }
     try WitnessSteps(session).requireBothNodes(local.settings)
-    let present = try session.clusterSnapshot(of: session.connection().document())
+    let present = try session.cluster.snapshot(of: session.connection().document())
     let fencing = present.fencing()
     let bare = local.settings.nodes.map(\.name).filter {
         fencing.ways(toFence: $0).allSatisfy { $0.contains(FencingConfiguration.watchdog) }
     }
     let isUnprotected = !bare.isEmpty && present.status.summary.options.isFencingEnabled
     if isUnprotected {
-        try session.requireConsent(
+        try requireConsent(
             "Without the witness, nothing can fence \(list(bare, last: "or")), so resources will not be recovered.",
-            isGiven: arguments.has("yes"))
+            isGiven: arguments.has("yes"), session)
     }
     try WitnessSteps(session).setClusterOptions(["stonith-watchdog-timeout": nil])
     do throws(CommandFailure) {
@@ -149,8 +149,8 @@ struct WitnessSteps {
 
     /// Sets cluster options, whichever of their names is in use. A value of `nil` removes the option.
     func setClusterOptions(_ options: KeyValuePairs<String, String?>) throws(CommandFailure) {
-        session.invalidateCachedCIB()
-        try session.edit(checks: false) { draft throws(CommandFailure) in
+        session.editor.invalidateCachedCIB()
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             for (name, value) in options where draft.clusterOption(name) != value {
                 for alias in OptionTable.cluster[name]?.names ?? [name] {
                     try? draft.removeOptions([alias], from: .clusterOptions)

@@ -26,7 +26,7 @@ struct WitnessPairRemoval {
     }
 
     private func isOnlyFencing() throws(CommandFailure) -> Bool {
-        let present = try session.clusterSnapshot(of: session.connection().document())
+        let present = try session.cluster.snapshot(of: session.connection().document())
         return present.status.summary.options.isFencingEnabled && present.fencing().devices.isEmpty
     }
 
@@ -34,9 +34,9 @@ struct WitnessPairRemoval {
     /// stopped or, if it has already left, removed.
     func prepare(isConfirmed: Bool) throws(CommandFailure) {
         if try isOnlyFencing() {
-            try session.requireConsent(
+            try requireConsent(
                 "Removing \(node) also removes the witness. After that, no resource can be started, stopped or "
-                    + "recovered until fencing is set up again.", isGiven: isConfirmed)
+                    + "recovered until fencing is set up again.", isGiven: isConfirmed, session)
         }
         guard let activity = try session.connection().activity(), activity.members.contains(node) else {
             return try waitUntilSafe()
@@ -77,9 +77,9 @@ struct WitnessPairRemoval {
     }
 
     private func waitForRecovery() throws(CommandFailure) {
-        try session.waitUntilIdle(advice: "\(node) was not removed. To remove it anyway, use --force.")
-        session.invalidateCachedCIB()
-        let status = try session.status()
+        try session.wait.untilIdle(advice: "\(node) was not removed. To remove it anyway, use --force.")
+        session.editor.invalidateCachedCIB()
+        let status = try session.cluster.status()
         guard status.nodes.contains(where: { $0.name == node && $0.isUnclean }) else { return }
         let remedy = status.summary.options.isInMaintenance ? "maintenance off" : "node clearstate \(node)"
         throw CommandFailure(
@@ -90,8 +90,10 @@ struct WitnessPairRemoval {
     /// Waits for as long as the standing may still change by itself, and returns it.
     private func waitForDecision() throws(CommandFailure) -> WitnessStanding? {
         // A witness that is reachable answers well within this time.
-        _ = session.activity(within: 5) { [.won, .peerDown, .lost].contains($0.witness?.standing) }
-        _ = session.activity(within: Int(timeouts.takeover.components.seconds) + 2) { $0.witness?.standing != .won }
+        _ = session.wait.forActivity(within: 5) { [.won, .peerDown, .lost].contains($0.witness?.standing) }
+        _ = session.wait.forActivity(within: Int(timeouts.takeover.components.seconds) + 2) {
+            $0.witness?.standing != .won
+        }
         return try session.connection().activity()?.witness?.standing
     }
 

@@ -30,7 +30,7 @@ struct SecretMask {
 
     /// Returns an object in crm shell syntax.
     func definition(of element: XMLElement, _ session: Session) throws -> String {
-        let draft = try session.currentDraft()
+        let draft = try session.editor.draft()
         var (mask, element) = (self, element)
         mask.addPrivateParameters(of: [element], in: draft, session)
         mask.hide(in: &element, previous: [:])

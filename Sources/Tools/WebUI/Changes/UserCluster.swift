@@ -94,7 +94,7 @@ struct UserCluster {
 
     private func session(on connection: any ClusterConnection, _ output: Output) -> Session {
         let session = makeSession(connection, output)
-        session.reportsImpact = false
+        session.impactDestination = .nowhere
         return session
     }
 

@@ -42,7 +42,7 @@ struct WebAction {
     ///
     /// - Parameter isDryRun: Nothing stops in a dry run, so it covers only the first half of a restart.
     func words(_ session: Session, isDryRun: Bool = false) throws(CommandFailure) -> [String] {
-        let draft = try session.currentDraft()
+        let draft = try session.editor.draft()
         if Self.ofNodes.contains(verb) {
             _ = try draft.requireNode(objects[0])
             return ["node", verb] + objects

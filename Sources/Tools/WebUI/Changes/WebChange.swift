@@ -28,22 +28,21 @@ struct WebChange {
         let (session, copy) = cluster.dryRun(output)
         let before = try copy.document()
         // The effects of a cleanup cannot be derived from the resulting CIB, so the command reports them itself.
-        session.reportsImpact = action == "cleanup"
         var effects: [String] = []
-        session.impactReader = { effects += $0.phrases }
+        session.impactDestination = action == "cleanup" ? .reader { effects += $0.phrases } : .nowhere
         try run(in: session)
         var after = try copy.document()
         var graph: JSON?
         if action == "restart" {
             effects +=
-                try session.consequences(of: after, insteadOf: before).phrases + [
+                try session.impact.consequences(of: after, insteadOf: before).phrases + [
                     "then starts again what it has stopped"
                 ]
             after = before
         }
         if after.configuration != before.configuration || after.status != before.status {
-            effects += try session.consequences(of: after, insteadOf: before, includesStarts: true).phrases
-            graph = TransitionDiagram(schedule(try session.schedulerInput(after)).graph, title: "").json
+            effects += try session.impact.consequences(of: after, insteadOf: before, includesStarts: true).phrases
+            graph = TransitionDiagram(schedule(try session.cluster.schedulerInput(after)).graph, title: "").json
         }
         return .object([
             "does": .strings(effects), "remarks": .strings(output.remarks),
@@ -77,7 +76,7 @@ struct WebChange {
         case "save": try RequestedForm(request, session).submit(request)
         case "delete":
             let ids = try (request["objects"]?.array ?? []).map(WebAction.name)
-            for id in ids { _ = try session.currentDraft().requireEditableObject(id) }
+            for id in ids { _ = try session.editor.draft().requireEditableObject(id) }
             try session.run(["configure", "delete"] + ids)
         case "undo":
             guard let number = request["change"]?.integer.map({ Int($0) }) else {

@@ -23,7 +23,7 @@ struct RequestedForm {
 
     init(_ request: JSON, _ session: Session) throws {
         self.session = session
-        let draft = try session.currentDraft()
+        let draft = try session.editor.draft()
         let existing = try request["object"].map { try draft.requireEditableObject(WebAction.name($0)) }
         revision = existing.map { md5Digest(of: Array($0.compact().utf8)) }
         if let existing {
@@ -58,9 +58,9 @@ struct RequestedForm {
                 advice: "Nothing was changed. Open the form again to see the current values.")
         }
         let values = try form.sections.checkedValues(of: request, isNew: revision == nil)
-        var draft = try session.currentDraft()
+        var draft = try session.editor.draft()
         try form.apply(values, to: &draft)
-        try session.commit(draft)
+        try session.editor.commit(draft)
     }
 }
 

@@ -33,7 +33,7 @@ struct ProtectForm {
             throw .usage("the request does not name a kind of application")
         }
         (self.kind, self.cluster) = (kind, cluster)
-        let catalog = ApplicationCatalog(ConfigurationReader(try cluster.dryRun().session.currentDraft().configuration))
+        let catalog = ApplicationCatalog(ConfigurationReader(try cluster.dryRun().session.editor.draft().configuration))
         existing = request["object"]?.string.flatMap(catalog.application)
         guard request["object"] == nil || existing?.workload.identity.kind == kind else {
             throw .noSuchObject("there is no such application")

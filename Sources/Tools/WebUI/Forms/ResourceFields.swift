@@ -36,7 +36,7 @@ struct ResourceFields {
 
     init(_ element: XMLElement, _ session: Session) throws {
         self.element = element
-        agent = try session.currentDraft().agent(of: element)
+        agent = try session.editor.draft().agent(of: element)
         metadata = agent.flatMap(session.agents.metadata)
         mask = SecretMask(names: Set(metadata?.parameters.filter(\.isPrivate).map(\.name) ?? []))
     }

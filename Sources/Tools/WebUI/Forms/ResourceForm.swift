@@ -19,7 +19,7 @@ struct ResourceForm: ConfigurationForm {
         (self.element, self.session) = (element, session)
         let agent = AgentReference(of: element)
         title = element.id.map { "Edit \($0)" } ?? "New \(agent?.description ?? element.name)"
-        let topLevel = try session.currentDraft().configuration.child("resources")?.children ?? []
+        let topLevel = try session.editor.draft().configuration.child("resources")?.children ?? []
         var fields = element.id == nil ? [FormField.id] : []
         if element.name == "group" {
             fields.append(
@@ -139,6 +139,6 @@ extension ConfigurationDraft {
         var statement = statement
         statement.element.removeChildren { $0.children.isEmpty }
         try attributingFailure(to: "id") { try add(statement) }
-        notes += session.competingUnitWarnings(AgentReference(of: statement.element)?.competingUnits ?? [])
+        notes += CompetingUnits(session).warnings(AgentReference(of: statement.element)?.competingUnits ?? [])
     }
 }

@@ -43,7 +43,7 @@ struct TemplateForm: ConfigurationForm {
         if dependency?.isOptional == true {
             part.toggle = FormField(name: script.name, label: script.summary, format: .option(.flag), isCheckbox: true)
         } else {
-            try session.requireAgent(of: element)
+            try AgentChecks(session).requireAgent(of: element)
         }
         for index in part.sections.indices {
             part.sections[index].condition = part.toggle?.name

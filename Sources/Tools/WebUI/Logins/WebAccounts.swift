@@ -23,14 +23,14 @@ struct WebAccounts {
             do throws(PasswordFailure) {
                 let name = try check.user(named: user, password: password, from: origin)
                 if Self.isEntitled(name) {
-                    session.logSecurityEvent("web login of \(name) from \(origin) succeeded")
+                    logSecurityEvent("web login of \(name) from \(origin) succeeded", session)
                     return WebLogin(user: name, origin: origin, passwordStamp: Self.passwordStamp(of: name))
                 }
             } catch { reason = error.description }
         }
         // An unknown name is often a password that was typed into the wrong field.
         let (name, why) = Account(name: user) == nil ? ("an unknown user", "no such account") : (user, reason)
-        session.logSecurityEvent("web login of \(name) from \(origin) failed: \(why)", isWarning: true)
+        logSecurityEvent("web login of \(name) from \(origin) failed: \(why)", isWarning: true, session)
         session.facilities.pause(deadline.rest)
         return nil
     }
@@ -45,7 +45,7 @@ struct WebAccounts {
                 return true
             } catch { reason = error.description }
         }
-        session.logSecurityEvent("web session of \(login.user) from \(login.origin) ended: \(reason)")
+        logSecurityEvent("web session of \(login.user) from \(login.origin) ended: \(reason)", session)
         return false
     }
 

@@ -105,7 +105,7 @@ import XMLTree
         let everybody = DryRunConnection(cluster.stored, live: cluster, subject: nil)
         for (stage, isAllowed) in [(reader, false), (everybody, true)] {
             let session = testSession(on: stage)
-            session.reportsImpact = false
+            session.impactDestination = .nowhere
             if isAllowed {
                 try runWords(["resource", "stop", "web"], session)
                 #expect(try !stage.query(xpath: "//nvpair[@name='target-role']").isEmpty)

@@ -22,25 +22,38 @@ extension ClusterStatus.Options {
     package var lacksFencing: Bool { isFencingEnabled && !hasFencing }
 }
 
-extension Session {
-    /// Tells the user how a configuration change will affect running resources, if at all. `notice` determines whether
-    /// to also ask for confirmation.
-    package func reportImpact(_ draft: ConfigurationDraft, _ notice: ImpactNotice) throws(CommandFailure) {
-        let edited: CIBDocument
-        do { edited = try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }
-        try reportImpact(edited, insteadOf: draft.base, notice)
+/// Predicts what a change will do to running resources, and tells the user.
+package struct ImpactReporter {
+    package enum Destination {
+        case console
+        /// The caller predicts the effects itself, as the web UI does.
+        case nowhere
+        case reader((ChangeImpact) -> Void)
     }
 
-    package func reportImpact(
+    private let session: Session
+    private var isEnabled: Bool { if case .nowhere = session.impactDestination { false } else { true } }
+
+    init(_ session: Session) { self.session = session }
+
+    /// Tells the user how a configuration change will affect running resources, if at all. `notice` determines whether
+    /// to also ask for confirmation.
+    package func report(_ draft: ConfigurationDraft, _ notice: ImpactNotice) throws(CommandFailure) {
+        let edited: CIBDocument
+        do { edited = try CIBDocument(draft.edited) } catch { throw CommandFailure(error) }
+        try report(edited, insteadOf: draft.base, notice)
+    }
+
+    package func report(
         _ new: CIBDocument, insteadOf old: CIBDocument, _ notice: ImpactNotice
     ) throws(CommandFailure) {
         // A CIB file has no running resources.
-        guard reportsImpact, try connection().isLive else { return }
+        guard isEnabled, try session.connection().isLive else { return }
         // The Pacemaker-compatible tools are run by agents and other programs, which must not be asked or slowed down.
-        guard notice != .none, commandLine.isEmpty else {
+        guard notice != .none, !session.isPacemakerTool else {
             guard new.mayAffectFencing(since: old) else { return }
             let phrases = try consequences(of: new, insteadOf: old).fencingPhrases
-            if !phrases.isEmpty { once("this " + list(phrases, last: "and"), console.warning) }
+            if !phrases.isEmpty { session.console.warnOnce("this " + list(phrases, last: "and")) }
             return
         }
         let consequences = try consequences(of: new, insteadOf: old)
@@ -55,14 +68,14 @@ extension Session {
             if consequences.affected.isSubset(of: expected) { return }
         }
         let text = "this " + list(consequences.phrases, last: "and")
-        guard printedMessages.insert(text).inserted else { return }
-        if let impactReader { return impactReader(consequences) }
+        guard session.console.isNew(text) else { return }
+        if case .reader(let read) = session.impactDestination { return read(consequences) }
         guard notice == .confirm else {
-            return consequences.disablesFencing ? console.warning(text) : console.note(text)
+            return consequences.disablesFencing ? session.console.warning(text) : session.console.note(text)
         }
-        console.warning(text)
-        guard console.isTerminal, !options.forces else { return }
-        guard console.confirms("Continue?") else { throw CommandFailure(.failure, "nothing was changed") }
+        session.console.warning(text)
+        guard session.console.isTerminal, !session.options.forces else { return }
+        guard session.console.confirms("Continue?") else { throw CommandFailure(.failure, "nothing was changed") }
     }
 
     /// Returns the effects on running resources and nodes of replacing the CIB `old` with `new`.
@@ -74,13 +87,16 @@ extension Session {
         var consequences =
             try waitsForFencing(new)
             ? ChangeImpact(
-                of: schedulerInput(withoutFencing(new)), insteadOf: schedulerInput(withoutFencing(old)),
+                of: session.cluster.schedulerInput(withoutFencing(new)),
+                insteadOf: session.cluster.schedulerInput(withoutFencing(old)),
                 isBlockedByFencing: true,
                 includesStarts: includesStarts)
-            : ChangeImpact(of: schedulerInput(new), insteadOf: schedulerInput(old), includesStarts: includesStarts)
+            : ChangeImpact(
+                of: session.cluster.schedulerInput(new), insteadOf: session.cluster.schedulerInput(old),
+                includesStarts: includesStarts)
         try consequences.add(abandoned: runningResourcesRemoved(in: old, notIn: new))
         if new.mayAffectFencing(since: old),
-            let loss = try clusterSnapshot(of: new).fencingLost(since: clusterSnapshot(of: old))
+            let loss = try session.cluster.snapshot(of: new).fencingLost(since: session.cluster.snapshot(of: old))
         {
             consequences.add(lostFencing: loss)
         }
@@ -89,7 +105,7 @@ extension Session {
 
     /// Tells the user how setting these transient node attributes will affect running resources. A `nil` value deletes
     /// the attribute.
-    package func reportImpact(
+    package func report(
         _ attributes: [(node: String, name: String, value: String?)], in draft: ConfigurationDraft
     ) throws(CommandFailure) {
         var operations: [CIBOperation] = []
@@ -97,19 +113,19 @@ extension Session {
             guard let id = try draft.requireNode(node).id else { continue }
             operations.append(.transientAttribute(name, value, ofNode: id))
         }
-        try reportImpact(operations, insteadOf: draft.base, .show)
+        try report(operations, insteadOf: draft.base, .show)
     }
 
     /// Tells the user how applying raw CIB operations will affect running resources.
-    package func reportImpact(
+    package func report(
         _ operations: [CIBOperation], insteadOf old: CIBDocument, _ notice: ImpactNotice
     ) throws(CommandFailure) {
-        guard reportsImpact, try connection().isLive else { return }
+        guard isEnabled, try session.connection().isLive else { return }
         var changed = old
-        let origin = CIBOrigin(node: "", client: programName, user: "", seconds: 0)
+        let origin = CIBOrigin(node: "", client: session.programName, user: "", seconds: 0)
         // If the operations are invalid, the cluster reports the error when they are applied.
         do { try changed.apply(CIBChange(operations, origin: origin)) } catch { return }
-        try reportImpact(changed, insteadOf: old, notice)
+        try report(changed, insteadOf: old, notice)
     }
 
     /// Returns whether the cluster would take no action because fencing is enabled but there is no fence device.
@@ -120,7 +136,7 @@ extension Session {
         if document.section(.resources)?.children("primitive").contains(where: { $0["class"] == "stonith" }) == true {
             return false
         }
-        return try status(of: document).summary.options.lacksFencing
+        return try session.cluster.status(of: document).summary.options.lacksFencing
     }
 
     /// Returns a copy of the CIB with fencing disabled.
@@ -138,7 +154,9 @@ extension Session {
         let kept = Set(ConfigurationDraft(new).resourceIDs)
         let lost = Set(ConfigurationDraft(old).resourceIDs).subtracting(kept)
         guard !lost.isEmpty else { return [] }
-        return try status(of: old).instances.filter { $0.isPartlyActive && lost.contains($0.configuredID) }
-            .map(\.name).uniqued
+        return try session.cluster.status(of: old).instances.filter {
+            $0.isPartlyActive && lost.contains($0.configuredID)
+        }
+        .map(\.name).uniqued
     }
 }

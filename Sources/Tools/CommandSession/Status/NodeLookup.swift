@@ -20,11 +20,16 @@ package struct NodeElement {
     package func values(in setName: String) -> [NameValue] { element.values(in: setName) }
 }
 
-extension Session {
+/// Finds nodes by the names that commands are given, and reads their transient attributes.
+package struct NodeLookup {
+    private let session: Session
+
+    init(_ session: Session) { self.session = session }
+
     /// Returns the local node name: from the agent's environment, or from the daemon, or else the host name.
-    package func localNodeName() throws(CommandFailure) -> String {
-        if let name = environment["OCF_RESKEY_CRM_meta_on_node"], !name.isEmpty { return name }
-        return try connection().activity()?.node ?? facilities.hostName
+    package func localName() throws(CommandFailure) -> String {
+        if let name = session.environment["OCF_RESKEY_CRM_meta_on_node"], !name.isEmpty { return name }
+        return try session.connection().activity()?.node ?? session.facilities.hostName
     }
 
     /// Returns the node whose attributes a tool works on, given the value of its `--node` option.
@@ -33,28 +38,28 @@ extension Session {
     /// mean the node that hosts its container.
     package func attributeTarget(_ given: String?) throws(CommandFailure) -> String {
         if let given, !["localhost", "auto"].contains(given.lowercased()) { return given }
-        if environment["OCF_RESKEY_CRM_meta_container_attribute_target"]?.lowercased() == "host",
-            let host = environment["OCF_RESKEY_CRM_meta_physical_host"]
+        if session.environment["OCF_RESKEY_CRM_meta_container_attribute_target"]?.lowercased() == "host",
+            let host = session.environment["OCF_RESKEY_CRM_meta_physical_host"]
         {
             return host
         }
-        return try localNodeName()
+        return try localName()
     }
 
     /// Returns the node given by `--node` or `--host-uname`, using the cluster's spelling if the node is known.
-    package func nodeOption(_ arguments: Arguments) -> String? {
+    package func option(_ arguments: Arguments) -> String? {
         (arguments.value("node") ?? arguments.value("host-uname")).map { name in
-            NodeName(name).spelling(among: (try? [nodeElement(name).name]) ?? [])
+            NodeName(name).spelling(among: (try? [element(name).name]) ?? [])
         }
     }
 
     /// Returns the configured node with this name or ID.
-    package func nodeElement(_ name: String) throws(CommandFailure) -> NodeElement {
-        let nodes = try connection().query(xpath: "/cib/configuration/nodes/node").map(NodeElement.init)
+    package func element(_ name: String) throws(CommandFailure) -> NodeElement {
+        let nodes = try session.connection().query(xpath: "/cib/configuration/nodes/node").map(NodeElement.init)
         if let node = nodes.first(where: { NodeName(name).matches($0.name) }) ?? nodes.first(where: { $0.id == name }) {
             return node
         }
-        let places = try connection().query(
+        let places = try session.connection().query(
             xpath: "/cib/configuration/resources | /cib/status/node_state[@remote_node='true']")
         if let name = remoteNodeNames(in: places).first(where: NodeName(name).matches) {
             return NodeElement(XMLElement("node", ["id": name, "type": "remote", "uname": name]))
@@ -69,7 +74,7 @@ extension Session {
 
     /// Returns all transient attributes, including deleted ones.
     package func knownAttributes() throws(CommandFailure) -> [TransientAttribute] {
-        try connection().transientAttributes().flatMap { state in
+        try session.connection().transientAttributes().flatMap { state in
             state.children("transient_attributes").flatMap(\.children).flatMap { set in
                 set.children("nvpair").map { pair in
                     TransientAttribute(

@@ -12,16 +12,16 @@ internal import XMLTree
 ///   recovered causes a warning. So does a new one that is only waiting, perhaps for the next command's constraint.
 func requireNoFailedStart(after draft: ConfigurationDraft, _ session: Session) throws(CommandFailure) {
     // Pacemaker's tools only wait.
-    guard session.options.waits, session.commandLine.isEmpty, try session.connection().isLive else { return }
+    guard session.options.waits, !session.isPacemakerTool, try session.connection().isLive else { return }
     let old = Set(draft.base.configuration.child("resources")?.children ?? [])
     let edited = Set((draft.configuration.child("resources")?.children ?? []).filter { !old.contains($0) }.map(\.id))
     guard !edited.isEmpty else { return }
-    let status = try session.status()
+    let status = try session.cluster.status()
     let resources = status.resources.filter { edited.contains($0.configuredID) }
     let down = status.summary.options.stopsAllResources ? [] : resources.downIDs
     guard !down.isEmpty || !status.failures.isEmpty else { return }
     let (oldIDs, oldFailures) = (
-        ConfigurationDraft(draft.base).resourceIDs, try session.status(of: draft.base).failures
+        ConfigurationDraft(draft.base).resourceIDs, try session.cluster.status(of: draft.base).failures
     )
     func failure(of id: String, _ outcome: String) -> CommandFailure? {
         status.failure(

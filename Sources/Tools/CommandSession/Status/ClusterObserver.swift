@@ -16,22 +16,27 @@ package struct ClusterSnapshot {
     }
 }
 
-extension Session {
+/// Computes the status of the live cluster, or of the CIB file in use.
+package struct ClusterObserver {
+    private let session: Session
+
+    init(_ session: Session) { self.session = session }
+
     /// Returns the status of the live cluster or the CIB file.
     ///
     /// - Parameter withDetails: Whether to include the rarely needed details; see `ClusterStatus`.
     package func status(withDetails: Bool = false) throws(CommandFailure) -> ClusterStatus {
-        try status(of: connection().document(), withDetails: withDetails)
+        try status(of: session.connection().document(), withDetails: withDetails)
     }
 
     package func status(of document: CIBDocument, withDetails: Bool = false) throws(CommandFailure) -> ClusterStatus {
-        try clusterSnapshot(of: document, withDetails: withDetails).status
+        try snapshot(of: document, withDetails: withDetails).status
     }
 
-    package func clusterSnapshot(of document: CIBDocument, withDetails: Bool = false) throws(CommandFailure)
+    package func snapshot(of document: CIBDocument, withDetails: Bool = false) throws(CommandFailure)
         -> ClusterSnapshot
     {
-        let options = SchedulerOptions(reportsDetails: withDetails, isSanitized: try !connection().isLive)
+        let options = SchedulerOptions(reportsDetails: withDetails, isSanitized: try !session.connection().isLive)
         return ClusterSnapshot(try schedulerInput(document, options))
     }
 
@@ -41,19 +46,19 @@ extension Session {
         _ document: CIBDocument, _ options: SchedulerOptions = SchedulerOptions()
     ) throws(CommandFailure) -> SchedulerInput {
         let root: XMLElement
-        if try connection().isLive {
-            root = liveSnapshot(of: document)
+        if try session.connection().isLive {
+            root = normalizedCIB(of: document)
         } else {
             do { root = try CIBDocument.upgradedForm(of: document.root).root } catch { throw CommandFailure(error) }
         }
-        let now = facilities.now()
+        let now = session.facilities.now()
         var input = SchedulerInput(cib: root, now: now, options: options)
         input.utcOffset = TimeText.local.offset(now.seconds)
         return input
     }
 
     /// Returns a live CIB as the daemon gives it to the scheduler, with the times on this node's clock.
-    package func liveSnapshot(of document: CIBDocument) -> XMLElement {
+    package func normalizedCIB(of document: CIBDocument) -> XMLElement {
         var root = NormalizedConfiguration(document).snapshot(of: document)
         // Only the age of a failure depends on the clocks, and most calls can do without asking the daemon.
         let hasFailures = document.status.children.contains { state in
@@ -61,7 +66,7 @@ extension Session {
                 set.children.contains { $0["name"].flatMap(FailureAttribute.parse) != nil }
             }
         }
-        if hasFailures, let activity = try? connection().activity() {
+        if hasFailures, let activity = try? session.connection().activity() {
             HistoryClocks(activity.clockDifferences).align(&root)
         }
         return root

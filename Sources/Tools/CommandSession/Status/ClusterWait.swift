@@ -1,0 +1,63 @@
+package import APIMessages
+package import ToolSupport
+
+/// Waits for the cluster by polling the local daemon.
+package struct ClusterWait {
+    private let session: Session
+
+    init(_ session: Session) { self.session = session }
+
+    /// Polls the local daemon until its status satisfies `isWanted`, ignoring connection errors. Returns that status,
+    /// or `nil` on timeout.
+    package func forActivity(within seconds: Int, where isWanted: (NodeStatus) -> Bool) -> NodeStatus? {
+        for _ in 0..<seconds * 5 {
+            if let activity = try? session.connection().activity(), isWanted(activity) { return activity }
+            session.facilities.pause(.milliseconds(200))
+        }
+        return nil
+    }
+
+    /// Waits for the cluster to become idle if `--wait` was given, and otherwise returns immediately.
+    package func ifAsked() throws(CommandFailure) {
+        guard session.options.waits, try session.connection().isLive else { return }
+        try untilIdle(advice: "The change itself was applied. To check progress, run: \(session.programName) status")
+    }
+
+    /// Waits until two consecutive polls find no pending actions. Progress is shown on a terminal.
+    ///
+    /// - Parameter isEnough: Ends the wait although the cluster is busy, if it holds for five consecutive polls.
+    /// - Throws: `.timeout`, with the actions that were still in progress and with `advice`.
+    package func untilIdle(advice: String, or isEnough: (NodeStatus) -> Bool = { _ in false })
+        throws(CommandFailure)
+    {
+        var (quiet, enough) = (0, 0)
+        var shown = ""
+        let interval = Duration.milliseconds(100)
+        // Without this pause, the first poll could run before the scheduler has seen the change.
+        session.facilities.pause(interval)
+        for _ in 0..<(session.options.waitLimit * 10) {
+            guard let activity = try session.connection().activity() else { return }
+            quiet = activity.isSettled ? quiet + 1 : 0
+            enough = quiet == 0 && isEnough(activity) ? enough + 1 : 0
+            if quiet == 2 || enough == 5 {
+                session.console.progress("")
+                return
+            }
+            if activity.progressText != shown {
+                shown = activity.progressText
+                session.console.progress(shown)
+            }
+            session.facilities.pause(interval)
+            if session.facilities.interruptions.isWaiting() {
+                session.console.progress("")
+                throw CommandFailure(.failure, "interrupted")
+            }
+        }
+        let activity = try session.connection().activity()
+        session.console.progress("")
+        throw CommandFailure(
+            .timeout,
+            "the cluster did not settle within \(session.options.waitLimit) s: " + (activity?.progressText ?? ""),
+            advice: advice)
+    }
+}
