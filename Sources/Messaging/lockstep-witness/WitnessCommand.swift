@@ -159,9 +159,6 @@ struct WitnessCommand: ParsableCommand {
             }
             rows.append([cluster, owner, written.map { CivilTime(epoch: $0).description } ?? "never"])
         }
-        let widths = (0..<2).map { column in rows.map { $0[column].count }.max() ?? 0 }
-        for row in rows {
-            print(zip(row, widths).map { $0.padded(to: $1 + 2) }.joined() + row[2])
-        }
+        for line in alignedColumns(rows) { print(line) }
     }
 }

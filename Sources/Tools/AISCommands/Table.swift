@@ -12,14 +12,14 @@ struct Table {
     /// Returns the heading and the rows. If `width` is given, longer lines lose the end of their last column.
     func lines(width: Int? = nil) -> [String] {
         let all = [heading] + rows.map { $0.map(printable) }
-        let widths = heading.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
         let titleLines = title.map { [printable($0) + ":"] } ?? []
         return titleLines
-            + all.map { row in
-                let start =
-                    (title == nil ? "" : "  ") + zip(row.dropLast(), widths).map { $0.padded(to: $1 + 2) }.joined()
-                let (last, room) = (row.last ?? "", (width ?? .max) - start.count)
-                return start + (last.count > room && room > 10 ? last.prefix(room - 1) + "…" : last)
+            + zip(alignedColumns(all), all).map { text, row in
+                let line = (title == nil ? "" : "  ") + text
+                guard let width, line.count > width, line.count - (row.last?.count ?? 0) < width - 10 else {
+                    return line
+                }
+                return line.prefix(width - 1) + "…"
             }
     }
 }

@@ -2,47 +2,48 @@ internal import CorosyncConf
 package import CorosyncIPC
 internal import CorosyncServices
 internal import Glibc
+internal import ToolSupport
 
 /// Runs `corosync-cfgtool`, which shows links and nodes, reloads the configuration and stops daemons.
 ///
 /// - Source: corosync-cfgtool(8) of corosync 3.1.
 package func runCfgTool(_ arguments: [String], program: String, place: ServiceSocketLocation) -> Int32 {
-    let streams = ToolStreams(program: program, place: place)
+    let context = ToolContext(program: program, place: place)
     do {
-        let order = try CfgToolOptions(arguments, streams)
-        return try CfgTool(streams: streams).carryOut(order)
+        let order = try CfgToolOptions(arguments, context)
+        return try CfgTool(context: context).carryOut(order)
     } catch { return (error as? ToolExit)?.status ?? 1 }
 }
 
 private struct CfgTool {
-    let streams: ToolStreams
+    let context: ToolContext
 
     /// Performs the action and returns the exit status.
     func carryOut(_ order: CfgToolOptions) throws -> Int32 {
         switch order.action {
-        case .help: streams.write(CfgToolOptions.help)
-        case .links: LinkReport(try observe()).showLinks(isBrief: order.isBrief, streams)
-        case .nodes: LinkReport(try observe()).showNodes(streams)
+        case .help: context.console.write(CfgToolOptions.help)
+        case .links: LinkReport(try observe()).showLinks(isBrief: order.isBrief, context)
+        case .nodes: LinkReport(try observe()).showNodes(context)
         case .reload: return try reload()
         case .reopenLogs:
             let administration = try connect(named: true)
             do { try administration.reopenLogs() } catch {
-                streams.complain("Could not reopen corosync logging files. Error \(error.name)")
+                context.console.plainError("Could not reopen corosync logging files. Error \(error.name)")
                 return Int32(error.rawValue)
             }
         case .shutDown: try shutDown(isForced: order.isForced)
         case .addresses(let node):
             let administration = try connect()
             guard let addresses = try? administration.addresses(of: node) else {
-                streams.complain("Could not get node address for nodeid \(node)")
+                context.console.plainError("Could not get node address for nodeid \(node)")
                 return 1
             }
-            streams.print(addresses.map(AddressText.text).joined(separator: " "))
+            context.console.print(addresses.map(AddressText.text).joined(separator: " "))
         case .kill(let node):
-            streams.print("Killing node \(node)")
+            context.console.print("Killing node \(node)")
             let administration = try connect()
             do { try administration.killNode(node, reason: "Killed by corosync-cfgtool") } catch {
-                streams.complain("Could not kill node (error = \(error.name))")
+                context.console.plainError("Could not kill node (error = \(error.name))")
                 return 1
             }
         }
@@ -53,28 +54,28 @@ private struct CfgTool {
     ///
     /// - Parameter named: whether to report an error by name instead of by number.
     private func connect(named: Bool = false) throws -> CfgClient {
-        do { return try CfgClient(at: streams.place) } catch {
+        do { return try CfgClient(at: context.place) } catch {
             let text = named ? error.name : String(error.rawValue)
-            streams.complain("Could not initialize corosync configuration API error \(text)")
+            context.console.plainError("Could not initialize corosync configuration API error \(text)")
             throw ToolExit.failure
         }
     }
 
     private func reload() throws -> Int32 {
-        streams.print("Reloading corosync.conf...")
+        context.console.print("Reloading corosync.conf...")
         let administration = try connect(named: true)
         var status: Int32 = 0
         do {
             try administration.reload()
-            streams.print("Done")
+            context.console.print("Done")
         } catch {
-            streams.complain("Could not reload configuration. Error \(error.name)")
+            context.console.plainError("Could not reload configuration. Error \(error.name)")
             status = Int32(error.rawValue)
         }
         // Set by corosync since 3.1.8.
-        if let message = try? CmapClient(at: streams.place).get("config.reload_error_message").text {
-            streams.print("ERROR from reload: \(message) - see syslog for more information")
-            streams.complain("Errors in applying config, corosync.conf might not match the running system")
+        if let message = try? CmapClient(at: context.place).get("config.reload_error_message").text {
+            context.console.print("ERROR from reload: \(message) - see syslog for more information")
+            context.console.plainError("Errors in applying config, corosync.conf might not match the running system")
             return 1
         }
         return status
@@ -82,15 +83,15 @@ private struct CfgTool {
 
     private func shutDown(isForced: Bool) throws {
         let administration = try connect()
-        streams.print("Shutting down corosync")
-        streams.flush()
+        context.console.print("Shutting down corosync")
+        context.console.flush()
         for attempt in 1...30 {
             do { return try administration.shutDown(isForced: isForced) } catch {
                 if error == .tryAgain, attempt < 30 {
                     sleep(1)
                     continue
                 }
-                streams.complain("Could not shutdown (error = \(error.rawValue))")
+                context.console.plainError("Could not shutdown (error = \(error.rawValue))")
                 return
             }
         }
@@ -99,22 +100,22 @@ private struct CfgTool {
     private func observe() throws -> LinkObservations {
         let administration = try connect()
         let map: CmapClient
-        do { map = try CmapClient(at: streams.place) } catch {
-            streams.complain("Could not initialize corosync cmap API error \(error.rawValue)")
+        do { map = try CmapClient(at: context.place) } catch {
+            context.console.plainError("Could not initialize corosync cmap API error \(error.rawValue)")
             throw ToolExit.failure
         }
         let local: UInt32
         do { local = try administration.localNode() } catch {
-            streams.complain("Could not get the local node id, the error is: \(error.rawValue)")
+            context.console.plainError("Could not get the local node id, the error is: \(error.rawValue)")
             throw ToolExit.failure
         }
         let nodes: [UInt32]
         do { nodes = try NodeListKeys(map).identifiers.sorted() } catch {
-            streams.complain("Could not get nodelist from cmap. error \(error.rawValue)")
+            context.console.plainError("Could not get nodelist from cmap. error \(error.rawValue)")
             throw ToolExit.failure
         }
         if nodes.isEmpty {
-            streams.complain("No nodes found in nodelist")
+            context.console.plainError("No nodes found in nodelist")
             throw ToolExit.failure
         }
         var found: [LinkObservations.Node] = []

@@ -1,3 +1,5 @@
+internal import ToolSupport
+
 /// The parsed options of `corosync-cfgtool`.
 struct CfgToolOptions {
     enum Action: Equatable {
@@ -15,9 +17,9 @@ struct CfgToolOptions {
     var isBrief = false
     var isForced = false
 
-    init(_ arguments: [String], _ streams: ToolStreams) throws {
+    init(_ arguments: [String], _ context: ToolContext) throws {
         var options = OptionReader(
-            arguments, program: streams.program, letters: "i:snbrRLk:a:hH",
+            arguments, program: context.program, letters: "i:snbrRLk:a:hH",
             long: [
                 .init(name: "if", letter: "i", takesValue: true), .init(name: "status", letter: "s"),
                 .init(name: "nodes", letter: "n"), .init(name: "brief", letter: "b"),
@@ -35,20 +37,20 @@ struct CfgToolOptions {
             case .option("L", _): action = .reopenLogs
             case .option("H", _): action = .shutDown
             case .option("!", _): isForced = true
-            case .option("k", let value): action = .kill(try Self.node(value, streams))
-            case .option("a", let value): action = .addresses(try Self.node(value, streams))
+            case .option("k", let value): action = .kill(try Self.node(value, context))
+            case .option("a", let value): action = .addresses(try Self.node(value, context))
             case .option: break  // Corosync's tool accepts and ignores -i, -r and -h.
             case .mistake(let text):
-                streams.complain(text)
+                context.console.plainError(text)
                 throw ToolExit.failure
             }
         }
-        streams.warn(ofIgnored: options.words)
+        context.warn(ofIgnored: options.words)
     }
 
-    private static func node(_ text: String, _ streams: ToolStreams) throws -> UInt32 {
+    private static func node(_ text: String, _ context: ToolContext) throws -> UInt32 {
         guard let number = NumberText.number(text, in: 1...Int64(UInt32.max)), let node = UInt32(exactly: number) else {
-            streams.complain("The nodeid was not valid, try a positive number")
+            context.console.plainError("The nodeid was not valid, try a positive number")
             throw ToolExit.failure
         }
         return node

@@ -1,4 +1,5 @@
 internal import CorosyncIPC
+internal import ToolSupport
 
 /// The parsed options of `corosync-cmapctl`.
 struct CmapctlOptions {
@@ -20,29 +21,29 @@ struct CmapctlOptions {
     var showsBinary = false
     var words: [String] = []
 
-    init(_ arguments: [String], _ streams: ToolStreams) throws {
-        var options = OptionReader(arguments, program: streams.program, letters: "m:hqgsdDtTbp:C:")
+    init(_ arguments: [String], _ context: ToolContext) throws {
+        var options = OptionReader(arguments, program: context.program, letters: "m:hqgsdDtTbp:C:")
         while let item = options.next() {
             switch item {
-            case .option(let letter, let value): try take(letter, value, streams)
+            case .option(let letter, let value): try take(letter, value, context)
             case .mistake(let text):
-                streams.complain(text)
+                context.console.plainError(text)
                 throw ToolExit.failure
             }
         }
         words = options.words
         switch action {
         case .list: break
-        case .load, .clear: streams.warn(ofIgnored: words)
+        case .load, .clear: context.warn(ofIgnored: words)
         case .get, .set, .delete, .deleteBelow, .track:
             if words.isEmpty {
-                streams.complain("Expected key after options")
+                context.console.plainError("Expected key after options")
                 throw ToolExit.failure
             }
         }
     }
 
-    private mutating func take(_ letter: Character, _ value: String, _ streams: ToolStreams) throws {
+    private mutating func take(_ letter: Character, _ value: String, _ context: ToolContext) throws {
         switch letter {
         case "b": showsBinary = true
         case "q": isQuiet = true
@@ -55,7 +56,7 @@ struct CmapctlOptions {
         case "T": action = .track(isPrefix: true)
         case "C":
             guard ["knet", "totem", "ipc", "schedmiss", "all"].contains(value) else {
-                streams.complain("argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'")
+                context.console.plainError("argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'")
                 throw ToolExit.failure
             }
             action = .clear(value)
@@ -65,11 +66,11 @@ struct CmapctlOptions {
             case "icmap", "default": map = .configuration
             case "stats": map = .statistics
             default:
-                streams.complain("invalid map name, must be 'default', 'icmap' or 'stats'")
+                context.console.plainError("invalid map name, must be 'default', 'icmap' or 'stats'")
                 throw ToolExit.failure
             }
         default:
-            streams.write(Self.help)
+            context.console.write(Self.help)
             throw ToolExit.success
         }
     }

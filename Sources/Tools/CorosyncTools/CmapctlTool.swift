@@ -3,28 +3,29 @@ package import CorosyncIPC
 internal import CorosyncServices
 internal import Glibc
 internal import Linux
+internal import ToolSupport
 
 /// Runs `corosync-cmapctl`, which reads, changes and tracks the configuration map and the statistics.
 ///
 /// - Source: corosync-cmapctl(8) of corosync 3.1.
 package func runCmapctlTool(_ arguments: [String], program: String, place: ServiceSocketLocation) -> Int32 {
-    let streams = ToolStreams(program: program, place: place)
+    let context = ToolContext(program: program, place: place)
     do {
-        let order = try CmapctlOptions(arguments, streams)
-        let map = try connect(order.map, streams)
-        let tool = CmapctlTool(map: map, streams: streams, isQuiet: order.isQuiet, showsBinary: order.showsBinary)
+        let order = try CmapctlOptions(arguments, context)
+        let map = try connect(order.map, context)
+        let tool = CmapctlTool(map: map, context: context, isQuiet: order.isQuiet, showsBinary: order.showsBinary)
         try tool.carryOut(order)
         return 0
     } catch { return (error as? ToolExit)?.status ?? 1 }
 }
 
-private func connect(_ map: CmapClient.Map, _ streams: ToolStreams) throws -> CmapClient {
+private func connect(_ map: CmapClient.Map, _ context: ToolContext) throws -> CmapClient {
     var attempts = 0
     while true {
-        do { return try CmapClient(map, at: streams.place) } catch {
+        do { return try CmapClient(map, at: context.place) } catch {
             attempts += 1
             guard error == .tryAgain, attempts <= 10 else {
-                streams.complain("Failed to initialize the cmap API. Error \(error.name)")
+                context.console.plainError("Failed to initialize the cmap API. Error \(error.name)")
                 throw ToolExit.failure
             }
             sleep(1)
@@ -34,7 +35,7 @@ private func connect(_ map: CmapClient.Map, _ streams: ToolStreams) throws -> Cm
 
 struct CmapctlTool {
     let map: CmapClient
-    let streams: ToolStreams
+    let context: ToolContext
     let isQuiet: Bool
     let showsBinary: Bool
 
@@ -60,7 +61,7 @@ struct CmapctlTool {
             if entries.isEmpty { emptyCount += 1 }
             for entry in entries {
                 do { show(entry.key, try map.get(entry.key)) } catch {
-                    streams.complain("Can't get value of \(entry.key). Error \(error.name)")
+                    context.console.plainError("Can't get value of \(entry.key). Error \(error.name)")
                 }
             }
         }
@@ -70,7 +71,7 @@ struct CmapctlTool {
     private func get(_ keys: [String]) throws {
         for key in keys {
             do { show(key, try map.get(key)) } catch {
-                streams.complain("Can't get key \(key). Error \(error.name)")
+                context.console.plainError("Can't get key \(key). Error \(error.name)")
                 throw ToolExit.failure
             }
         }
@@ -83,12 +84,12 @@ struct CmapctlTool {
         } else {
             text += (isQuiet ? "" : "\(value.kind.name)) = ") + (value.floating.map(NumberText.text) ?? value.rendered)
         }
-        streams.print(text)
+        context.console.print(text)
     }
 
     private func entries(_ prefix: String) throws -> [CmapClient.Entry] {
         do { return try map.entries(withPrefix: prefix) } catch {
-            streams.complain("Failed to initialize iteration. Error \(error.name)")
+            context.console.plainError("Failed to initialize iteration. Error \(error.name)")
             throw ToolExit.failure
         }
     }
@@ -97,10 +98,10 @@ struct CmapctlTool {
 
     private func set(_ words: [String]) throws {
         guard words.count >= 3 else {
-            streams.complain("At least 3 parameters are expected for set")
+            context.console.plainError("At least 3 parameters are expected for set")
             throw ToolExit.failure
         }
-        streams.warn(ofIgnored: words.dropFirst(3))
+        context.warn(ofIgnored: words.dropFirst(3))
         try set(words[0], value(named: words[1], words[2]))
     }
 
@@ -109,7 +110,7 @@ struct CmapctlTool {
             guard let value else { throw ServiceError.invalidParameter }
             try map.set(key, value)
         } catch {
-            streams.complain("Failed to set key \(key). Error \(error.name)")
+            context.console.plainError("Failed to set key \(key). Error \(error.name)")
             throw ToolExit.failure
         }
     }
@@ -117,12 +118,12 @@ struct CmapctlTool {
     /// Parses a value of the named type. Returns `nil` if a binary value or string is too long for the map.
     private func value(named type: String, _ text: String) throws -> MapValue? {
         guard let kind = MapValue.Kind(named: type) else {
-            streams.complain("Unknown type \(type)")
+            context.console.plainError("Unknown type \(type)")
             throw ToolExit.failure
         }
         if kind == .binary { return MapValue(kind: kind, bytes: try readAll(text)[...]) }
         do { return try MapValueText.value(kind, text) } catch {
-            streams.complain(error.message)
+            context.console.plainError(error.message)
             throw ToolExit.failure
         }
     }
@@ -133,7 +134,7 @@ struct CmapctlTool {
             // The map rejects a value that is too long, so there is no need to read all of it.
             return (try? file.read(upTo: MapValue.lengthLimit + 1)) ?? []
         } catch {
-            streams.complain("Can't open input file: \(error.reason)")
+            context.console.plainError("Can't open input file: \(error.reason)")
             throw ToolExit.failure
         }
     }
@@ -144,7 +145,7 @@ struct CmapctlTool {
 
     private func attemptToDelete(_ key: String) -> Bool {
         do { try map.delete(key) } catch {
-            streams.complain("Can't delete key \(key). Error \(error.name)")
+            context.console.plainError("Can't delete key \(key). Error \(error.name)")
             return false
         }
         return true
@@ -156,7 +157,7 @@ struct CmapctlTool {
 
     private func load(_ path: String) throws {
         guard let file = fopen(path, "r") else {
-            streams.complain(SystemCallFailure.latest("Couldn't open file.").description)
+            context.console.plainError(SystemCallFailure.latest("Couldn't open file.").description)
             return
         }
         defer { fclose(file) }
@@ -169,7 +170,7 @@ struct CmapctlTool {
             case .delete(let key): _ = attemptToDelete(key)
             case .deleteBelow(let prefix): try deleteBelow(prefix)
             case .incomplete(let key):
-                streams.complain("Both type and value for key \(key) are required")
+                context.console.plainError("Both type and value for key \(key) are required")
                 throw ToolExit.failure
             }
         }
@@ -180,12 +181,12 @@ struct CmapctlTool {
     private func track(_ keys: [String], isPrefix: Bool) throws {
         for key in keys {
             do { try map.track(key, isPrefix: isPrefix) } catch {
-                streams.complain("Failed to add tracking function. Error \(error.name)")
+                context.console.plainError("Failed to add tracking function. Error \(error.name)")
                 throw ToolExit.failure
             }
         }
-        streams.print("Type \"q\" to finish")
-        streams.flush()
+        context.console.print("Type \"q\" to finish")
+        context.console.flush()
         var entries = [
             pollfd(fd: map.descriptor, events: Int16(POLLIN), revents: 0),
             pollfd(fd: 0, events: Int16(POLLIN), revents: 0),
@@ -198,10 +199,10 @@ struct CmapctlTool {
             do {
                 while let change = try map.nextChange(milliseconds: 0) { show(change) }
             } catch {
-                streams.complain("Dispatch error \(error.name)")
+                context.console.plainError("Dispatch error \(error.name)")
                 return
             }
-            streams.flush()
+            context.console.flush()
         }
     }
 
@@ -220,7 +221,7 @@ struct CmapctlTool {
             case .deleted: ("delete", change.old)
             case .modified: ("modify", change.new)
             }
-        streams.write("\(word)> ")
-        if let value { show(change.key, value) } else { streams.print() }
+        context.console.write("\(word)> ")
+        if let value { show(change.key, value) } else { context.console.print() }
     }
 }

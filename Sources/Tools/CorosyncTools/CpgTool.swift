@@ -1,14 +1,15 @@
 internal import Basics
 package import CorosyncIPC
 internal import CorosyncServices
+internal import ToolSupport
 
 /// Runs `corosync-cpgtool`, which shows process groups and their members.
 ///
 /// - Source: corosync-cpgtool(8) of corosync 3.1.
 package func runCpgTool(_ arguments: [String], program: String, place: ServiceSocketLocation) -> Int32 {
-    let streams = ToolStreams(program: program, place: place)
+    let context = ToolContext(program: program, place: place)
     do {
-        var tool = CpgTool(streams: streams)
+        var tool = CpgTool(context: context)
         try tool.read(arguments)
         try tool.show()
         return 0
@@ -16,22 +17,22 @@ package func runCpgTool(_ arguments: [String], program: String, place: ServiceSo
 }
 
 private struct CpgTool {
-    let streams: ToolStreams
+    let context: ToolContext
     var delimiter: Character?
     var escapes = true
     var showsNamesOnly = false
 
     mutating func read(_ arguments: [String]) throws {
-        var options = OptionReader(arguments, program: streams.program, letters: "hd:ne")
+        var options = OptionReader(arguments, program: context.program, letters: "hd:ne")
         while let item = options.next() {
             switch item {
             case .option("d", let value): delimiter = value.first ?? delimiter
             case .option("n", _): showsNamesOnly = true
             case .option("e", _): escapes = false
             case .option("h", _):
-                streams.write(
+                context.console.write(
                     """
-                    \(streams.shortName) [-d delimiter] [-e] [-n] [-h]
+                    \(context.shortName) [-d delimiter] [-e] [-n] [-h]
 
                     Shows the cluster's CPG process groups and their members.
                     options:
@@ -44,22 +45,22 @@ private struct CpgTool {
                 throw ToolExit.success
             case .option: break
             case .mistake(let text):
-                streams.complain(text)
+                context.console.plainError(text)
                 throw ToolExit.failure
             }
         }
-        streams.warn(ofIgnored: options.words)
+        context.warn(ofIgnored: options.words)
     }
 
     func show() throws {
         let groups: CPGClient
         let administration: CfgClient
-        do { groups = try CPGClient(at: streams.place) } catch {
-            streams.complain("Could not initialize corosync cpg API error \(error.rawValue)")
+        do { groups = try CPGClient(at: context.place) } catch {
+            context.console.plainError("Could not initialize corosync cpg API error \(error.rawValue)")
             throw ToolExit.failure
         }
-        do { administration = try CfgClient(at: streams.place) } catch {
-            streams.complain("Could not initialize corosync configuration API error \(error.rawValue)")
+        do { administration = try CfgClient(at: context.place) } catch {
+            context.console.plainError("Could not initialize corosync configuration API error \(error.rawValue)")
             throw ToolExit.failure
         }
         do throws(ServiceError) {
@@ -69,7 +70,7 @@ private struct CpgTool {
                 try showMembers(groups, administration)
             }
         } catch {
-            streams.complain("cpg iteration error \(error.rawValue)")
+            context.console.plainError("cpg iteration error \(error.rawValue)")
             throw ToolExit.failure
         }
     }
@@ -77,30 +78,30 @@ private struct CpgTool {
     private func name(_ group: [UInt8]) -> String { escapes ? escaped(group) : String(decoding: group, as: UTF8.self) }
 
     private func showNames(_ groups: CPGClient) throws(ServiceError) {
-        for group in try groups.names() { streams.write(name(group) + String(delimiter ?? "\n")) }
-        if delimiter != nil { streams.print() }
+        for group in try groups.names() { context.console.write(name(group) + String(delimiter ?? "\n")) }
+        if delimiter != nil { context.console.print() }
     }
 
     private func showMembers(_ groups: CPGClient, _ administration: CfgClient) throws(ServiceError) {
         let members = try groups.members()
         guard delimiter == nil else { return showFields(members) }
-        streams.print("Group Name\t\("PID".leftPadded(to: 10))\t\("Node ID".leftPadded(to: 10))")
+        context.console.print("Group Name\t\("PID".leftPadded(to: 10))\t\("Node ID".leftPadded(to: 10))")
         var last: [UInt8] = []
         for member in members {
-            if member.group != last { streams.print(name(member.group)) }
+            if member.group != last { context.console.print(name(member.group)) }
             last = member.group
             let addresses = (try? administration.addresses(of: member.node)) ?? []
             let process = String(member.process).leftPadded(to: 10)
             let node = String(member.node).leftPadded(to: 10)
-            streams.print("\t\t\(process)\t\(node) (\(addresses.map(AddressText.text).joined(separator: " ")))")
+            context.console.print("\t\t\(process)\t\(node) (\(addresses.map(AddressText.text).joined(separator: " ")))")
         }
     }
 
     private func showFields(_ members: [CPGClient.Member]) {
         let delimiter = String(delimiter ?? ",")
-        streams.print(["GRP_NAME", "PID", "NODEID"].joined(separator: delimiter))
+        context.console.print(["GRP_NAME", "PID", "NODEID"].joined(separator: delimiter))
         for member in members {
-            streams.print(
+            context.console.print(
                 [name(member.group), String(member.process), String(member.node)].joined(separator: delimiter))
         }
     }

@@ -1,11 +1,12 @@
 internal import Glibc
 internal import Linux
+internal import ToolSupport
 
 /// Runs `corosync-keygen`, which generates the authkey that the cluster's nodes share.
 ///
 /// - Source: corosync-keygen(8) of corosync 3.1.
 package func runKeygenTool(_ arguments: [String], program: String, defaultPath: String) -> Int32 {
-    var tool = KeygenTool(ToolStreams(program: program), path: defaultPath)
+    var tool = KeygenTool(ToolContext(program: program), path: defaultPath)
     do {
         try tool.read(arguments)
         try tool.generate()
@@ -14,21 +15,21 @@ package func runKeygenTool(_ arguments: [String], program: String, defaultPath: 
 }
 
 private struct KeygenTool {
-    let streams: ToolStreams
+    let context: ToolContext
     var path: String
     var source = "/dev/urandom"
     var size = 256
 
     private static let sizes: ClosedRange<Int64> = 128...4096
 
-    init(_ streams: ToolStreams, path: String) {
-        self.streams = streams
+    init(_ context: ToolContext, path: String) {
+        self.context = context
         self.path = path
     }
 
     mutating func read(_ arguments: [String]) throws {
         var options = OptionReader(
-            arguments, program: streams.program, letters: "k:r:s:lh",
+            arguments, program: context.program, letters: "k:r:s:lh",
             long: [
                 .init(name: "key-file", letter: "k", takesValue: true), .init(name: "less-secure", letter: "l"),
                 .init(name: "random-file", letter: "r", takesValue: true),
@@ -45,16 +46,16 @@ private struct KeygenTool {
                 }
                 size = Int(number)
             case .option("h", _):
-                streams.print(help)
+                context.console.print(help)
                 throw ToolExit.success
             case .option: break
             case .mistake(let text):
-                streams.complain(text)
-                streams.print("Error parsing command line options.")
+                context.console.plainError(text)
+                context.console.print("Error parsing command line options.")
                 throw ToolExit.failure
             }
         }
-        streams.warn(ofIgnored: options.words)
+        context.warn(ofIgnored: options.words)
     }
 
     private var help: String {
@@ -70,7 +71,7 @@ private struct KeygenTool {
         """
     }
 
-    private func complain(_ text: String) { streams.complain("\(streams.shortName): \(text)") }
+    private func complain(_ text: String) { context.console.plainError("\(context.shortName): \(text)") }
 
     /// Runs one step. If it fails, reports `text` with the reason and exits with Corosync's `status` for that step.
     private func step<Value: ~Copyable>(_ status: Int32, _ text: String, _ body: () throws -> Value) throws -> Value {
@@ -81,12 +82,12 @@ private struct KeygenTool {
     }
 
     func generate() throws {
-        streams.print("Corosync Cluster Engine Authentication key generator.")
-        streams.print("Gathering \(size * 8) bits for key from \(source).")
+        context.console.print("Corosync Cluster Engine Authentication key generator.")
+        context.console.print("Gathering \(size * 8) bits for key from \(source).")
         let key = source == "/dev/urandom" ? randomBytes(size) : try readSource()
         let file = try step(2, "Could not create \(path)") { try File.create(path, mode: 0o600) }
         try step(3, "Failed to set key file permissions to 0400") { try file.setMode(0o400) }
-        streams.print("Writing corosync key to \(path).")
+        context.console.print("Writing corosync key to \(path).")
         try step(4, "Could not write \(path)") { try file.write(key) }
         try step(5, "Could not close \(path)") {
             // A pipe or terminal cannot be synced.
@@ -99,11 +100,11 @@ private struct KeygenTool {
     private func readSource() throws -> [UInt8] {
         let file = try step(1, "Failed to open random source") { try File(source, flags: O_RDONLY) }
         let prompt = "Press keys on your keyboard to generate entropy"
-        if source == "/dev/random" { streams.print(prompt + ".") }
+        if source == "/dev/random" { context.console.print(prompt + ".") }
         let key = try step(1, "Could not read \(source)") {
             try file.read(upTo: size) { count in
-                if count < size { streams.print("\(prompt) (\((size - count) * 8) bits still needed).") }
-                streams.flush()
+                if count < size { context.console.print("\(prompt) (\((size - count) * 8) bits still needed).") }
+                context.console.flush()
             }
         }
         guard key.count == size else {

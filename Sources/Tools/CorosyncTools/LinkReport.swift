@@ -2,6 +2,7 @@ internal import Basics
 internal import CorosyncConf
 internal import CorosyncIPC
 internal import CorosyncServices
+internal import ToolSupport
 
 /// The link status of all nodes, as reported by the daemon.
 struct LinkObservations {
@@ -60,32 +61,32 @@ struct LinkReport {
 
     private func transport(of link: Int) -> String { observed.linkTransports[link] ?? (isKronosnet ? "udp" : "") }
 
-    private func printLinkHeader(_ streams: ToolStreams) {
-        streams.print("Local node ID \(observed.local), transport \(observed.transport)")
+    private func printLinkHeader(_ context: ToolContext) {
+        context.console.print("Local node ID \(observed.local), transport \(observed.transport)")
     }
 
-    func showNodes(_ streams: ToolStreams) {
-        printLinkHeader(streams)
+    func showNodes(_ context: ToolContext) {
+        printLinkHeader(context)
         for node in observed.nodes {
             guard let status = node.status, status.isReachable, status.node != observed.local else { continue }
-            streams.print(
+            context.console.print(
                 "nodeid: \(status.node) reachable" + (status.isRemote ? " remote" : "")
                     + (status.isExternal ? " external" : ""))
             for (number, link) in status.links.enumerated() where link.isEnabled {
                 let way = isKronosnet ? "\(link.source)->\(link.destination)" : link.source + link.destination
-                streams.print(
+                context.console.print(
                     "   LINK: \(number) \(transport(of: number)) (\(way)) enabled"
                         + (link.isConnected ? " connected" : "")
                         + (link.isDynamicallyConnected ? " dynconnected" : "") + " mtu: \(link.mtu)")
             }
-            streams.print()
+            context.console.print()
         }
     }
 
-    func showLinks(isBrief: Bool, _ streams: ToolStreams) {
-        printLinkHeader(streams)
+    func showLinks(isBrief: Bool, _ context: ToolContext) {
+        printLinkHeader(context)
         for node in observed.nodes where node.status == nil {
-            streams.complain(
+            context.console.plainError(
                 "Could not get the node status for nodeid \(node.id), the error is: \(node.error.rawValue)")
         }
         // The local node has only one link to itself, so use another node to list all links.
@@ -93,15 +94,15 @@ struct LinkReport {
             return
         }
         for (number, link) in shown.links.enumerated() where link.isEnabled {
-            streams.print("LINK ID \(number) \(transport(of: number))")
-            streams.print("\taddr\t= \(link.source)")
+            context.console.print("LINK ID \(number) \(transport(of: number))")
+            context.console.print("\taddr\t= \(link.source)")
             if isBrief {
-                streams.print("\tstatus\t= " + observed.nodes.map { digit($0, number) }.joined())
+                context.console.print("\tstatus\t= " + observed.nodes.map { digit($0, number) }.joined())
             } else {
-                streams.print("\tstatus:")
+                context.console.print("\tstatus:")
                 for node in observed.nodes {
                     let id = String(node.status?.node ?? 0).leftPadded(to: 10)
-                    streams.print("\t\tnodeid: \(id):\t\(word(node, number))")
+                    context.console.print("\t\tnodeid: \(id):\t\(word(node, number))")
                 }
             }
         }

@@ -1,25 +1,26 @@
 internal import CorosyncIPC
 internal import CorosyncServices
 internal import Glibc
+internal import ToolSupport
 
 /// Finds the display names of nodes, from the nodelist or else from their addresses.
 struct NodeNames {
     private let order: QuorumToolOptions
     private let list: NodeListKeys?
     private let administration: CfgClient
-    private let streams: ToolStreams
+    private let context: ToolContext
 
-    init(_ order: QuorumToolOptions, _ map: CmapClient, _ administration: CfgClient, _ streams: ToolStreams) {
+    init(_ order: QuorumToolOptions, _ map: CmapClient, _ administration: CfgClient, _ context: ToolContext) {
         self.order = order
         self.administration = administration
-        self.streams = streams
+        self.context = context
         list = order.showsAddressesOnly ? nil : try? NodeListKeys(map)
     }
 
     func name(of node: UInt32) -> String {
         let addresses: [[UInt8]]
         do { addresses = try administration.addresses(of: node) } catch {
-            streams.complain("Unable to get node address for nodeid \(node): \(error.name)")
+            context.console.plainError("Unable to get node address for nodeid \(node): \(error.name)")
             return ""
         }
         let shown = order.showsAllAddresses ? addresses[...] : addresses.prefix(1)

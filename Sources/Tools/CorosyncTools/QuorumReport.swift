@@ -2,6 +2,7 @@ internal import Basics
 internal import CorosyncIPC
 internal import CorosyncServices
 internal import Glibc
+internal import ToolSupport
 
 /// Formats the output of `corosync-quorumtool`.
 struct QuorumReport {
@@ -18,26 +19,26 @@ struct QuorumReport {
     private func text(_ node: UInt32) -> String { order.isHexadecimal ? NumberText.hexadecimal(node) : String(node) }
 
     /// Prints the full status. Reports an error and returns false if the votes could not be retrieved.
-    func show(isQuorate: Bool, _ streams: ToolStreams) -> Bool {
+    func show(isQuorate: Bool, _ context: ToolContext) -> Bool {
         let sequence = String(notice.ring, radix: 16)
         let ring = votes == nil ? sequence : String(representative, radix: 16) + "." + sequence
-        streams.print("Quorum information")
-        streams.print("------------------")
-        streams.print("Date:             \(Self.date())")
-        streams.print("Quorum provider:  \(provider ?? "Not configured")")
-        streams.print("Nodes:            \(notice.members.count)")
-        streams.print("Node ID:          \(text(localNode))")
-        streams.print("Ring ID:          \(ring)")
-        streams.print("Quorate:          \(isQuorate ? "Yes" : "No")")
+        context.console.print("Quorum information")
+        context.console.print("------------------")
+        context.console.print("Date:             \(Self.date())")
+        context.console.print("Quorum provider:  \(provider ?? "Not configured")")
+        context.console.print("Nodes:            \(notice.members.count)")
+        context.console.print("Node ID:          \(text(localNode))")
+        context.console.print("Ring ID:          \(ring)")
+        context.console.print("Quorate:          \(isQuorate ? "Yes" : "No")")
         guard let votes else { return true }
         let information: VoteQuorumClient.Information
         do { information = try votes.information(of: localNode) } catch {
-            streams.complain("Unable to get node info: \(error.name)")
-            showMembers(streams)
+            context.console.plainError("Unable to get node info: \(error.name)")
+            showMembers(context)
             return false
         }
-        show(information, streams)
-        showMembers(streams)
+        show(information, context)
+        showMembers(context)
         return true
     }
 
@@ -49,7 +50,7 @@ struct QuorumReport {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    private func show(_ information: VoteQuorumClient.Information, _ streams: ToolStreams) {
+    private func show(_ information: VoteQuorumClient.Information, _ context: ToolContext) {
         let flags: [(VoteQuorumFlags, String)] = [
             (.twoNode, "2Node "), (.quorate, "Quorate "), (.waitForAll, "WaitForAll "),
             (.lastManStanding, "LastManStanding "), (.autoTieBreaker, "AutoTieBreaker "),
@@ -57,13 +58,13 @@ struct QuorumReport {
         ]
         let state = information.flags.contains(.quorate) ? " " : "Activity blocked"
         let words = flags.filter { information.flags.contains($0.0) }.map(\.1).joined()
-        streams.print("\nVotequorum information")
-        streams.print("----------------------")
-        streams.print("Expected votes:   \(information.expectedVotes)")
-        streams.print("Highest expected: \(information.highestExpected)")
-        streams.print("Total votes:      \(information.totalVotes)")
-        streams.print("Quorum:           \(information.quorum) \(state)")
-        streams.print("Flags:            \(words)")
+        context.console.print("\nVotequorum information")
+        context.console.print("----------------------")
+        context.console.print("Expected votes:   \(information.expectedVotes)")
+        context.console.print("Highest expected: \(information.highestExpected)")
+        context.console.print("Total votes:      \(information.totalVotes)")
+        context.console.print("Quorum:           \(information.quorum) \(state)")
+        context.console.print("Flags:            \(words)")
     }
 
     // MARK: Members
@@ -74,13 +75,13 @@ struct QuorumReport {
         var name: String
     }
 
-    private func members(_ streams: ToolStreams) -> [Member] {
+    private func members(_ context: ToolContext) -> [Member] {
         var members: [Member] = []
         for node in notice.members {
             var information: VoteQuorumClient.Information?
             if let votes {
                 information = try? votes.information(of: node)
-                if information == nil { streams.print("Unable to get node \(node) info") }
+                if information == nil { context.console.print("Unable to get node \(node) info") }
             }
             members.append(Member(node: node, information: information, name: ""))
         }
@@ -93,22 +94,22 @@ struct QuorumReport {
         return members
     }
 
-    func showMembers(_ streams: ToolStreams) {
-        let members = members(streams)
+    func showMembers(_ context: ToolContext) {
+        let members = members(context)
         let device = members.first { $0.information?.flags.contains(.deviceRegistered) == true }?.information
         let showsDevice = votes != nil && (device != nil || order.usesMachineReadableFormat)
         func column(_ text: String) -> String { text.leftPadded(to: 10) + " " }
-        streams.print("\nMembership information")
-        streams.print("----------------------")
-        streams.print(
+        context.console.print("\nMembership information")
+        context.console.print("----------------------")
+        context.console.print(
             column("Nodeid") + (votes == nil ? "" : column("Votes")) + (showsDevice ? column("Qdevice") : "") + "Name")
         for member in members {
             var line = order.isHexadecimal ? text(member.node) + " " : column(text(member.node))
             if votes != nil { line += column(String(member.information?.votes ?? 0)) }
             if showsDevice { line += column(Self.deviceState(member.information?.flags ?? [])) }
-            streams.print(line + member.name + (member.node == localNode ? " (local)" : ""))
+            context.console.print(line + member.name + (member.node == localNode ? " (local)" : ""))
         }
-        if let device { show(device, isVoting: isVoting(members), column, streams) }
+        if let device { show(device, isVoting: isVoting(members), column, context) }
     }
 
     private func isVoting(_ members: [Member]) -> Bool {
@@ -116,11 +117,11 @@ struct QuorumReport {
     }
 
     private func show(
-        _ device: VoteQuorumClient.Information, isVoting: Bool, _ column: (String) -> String, _ streams: ToolStreams
+        _ device: VoteQuorumClient.Information, isVoting: Bool, _ column: (String) -> String, _ context: ToolContext
     ) {
         let id = order.isHexadecimal ? "0x00000000 " : column("0")
         let votes = column(isVoting ? String(device.deviceVotes) : "0")
-        streams.print(
+        context.console.print(
             id + votes + "           " + device.deviceName + (isVoting ? "" : " (votes \(device.deviceVotes))"))
     }
 

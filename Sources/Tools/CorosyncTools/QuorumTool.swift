@@ -2,15 +2,16 @@ internal import CorosyncConf
 package import CorosyncIPC
 internal import CorosyncServices
 internal import Glibc
+internal import ToolSupport
 
 /// Runs `corosync-quorumtool`, which shows quorum, votes and members, and changes votes.
 ///
 /// - Source: corosync-quorumtool(8) of corosync 3.1.
 package func runQuorumTool(_ arguments: [String], program: String, place: ServiceSocketLocation) -> Int32 {
-    let streams = ToolStreams(program: program, place: place)
+    let context = ToolContext(program: program, place: place)
     do {
-        let order = try QuorumToolOptions(arguments, streams)
-        return try QuorumTool(order, streams).carryOut()
+        let order = try QuorumToolOptions(arguments, context)
+        return try QuorumTool(order, context).carryOut()
     } catch { return (error as? ToolExit)?.status ?? 1 }
 }
 
@@ -18,7 +19,7 @@ private struct QuorumTool {
     private static let notQuorate: Int32 = 2
 
     let order: QuorumToolOptions
-    let streams: ToolStreams
+    let context: ToolContext
     let map: CmapClient
     let quorum: QuorumClient
     let administration: CfgClient
@@ -27,24 +28,24 @@ private struct QuorumTool {
     let votes: VoteQuorumClient?
     var localNode: UInt32 = 0
 
-    init(_ order: QuorumToolOptions, _ streams: ToolStreams) throws {
+    init(_ order: QuorumToolOptions, _ context: ToolContext) throws {
         self.order = order
-        self.streams = streams
+        self.context = context
         func connecting<Client>(_ failure: String, _ connect: () throws -> Client) throws -> Client {
             do { return try connect() } catch {
-                streams.complain(failure)
+                context.console.plainError(failure)
                 throw ToolExit.failure
             }
         }
-        map = try connecting("Cannot initialize CMAP service") { try CmapClient(at: streams.place) }
-        quorum = try connecting("Cannot initialize QUORUM service") { try QuorumClient(at: streams.place) }
-        administration = try connecting("Cannot initialise CFG service") { try CfgClient(at: streams.place) }
+        map = try connecting("Cannot initialize CMAP service") { try CmapClient(at: context.place) }
+        quorum = try connecting("Cannot initialize QUORUM service") { try QuorumClient(at: context.place) }
+        administration = try connecting("Cannot initialise CFG service") { try CfgClient(at: context.place) }
         provider = quorum.hasProvider ? try? map.get("quorum.provider").text : nil
         guard provider == "corosync_votequorum" else {
             votes = nil
             return
         }
-        votes = try connecting("Cannot initialise VOTEQUORUM service") { try VoteQuorumClient(at: streams.place) }
+        votes = try connecting("Cannot initialise VOTEQUORUM service") { try VoteQuorumClient(at: context.place) }
         localNode = try connecting("Unable to retrieve this_node_id") { [map] in
             UInt32(clamping: try map.get("runtime.votequorum.this_node_id").integer ?? 0)
         }
@@ -55,7 +56,7 @@ private struct QuorumTool {
         case .status: return try showStatus()
         case .nodes:
             guard let notice = try track(follows: false) else { return 1 }
-            report(notice, representative: 0).showMembers(streams)
+            report(notice, representative: 0).showMembers(context)
             return 0
         case .monitor: return try monitor()
         case .setVotes(let count):
@@ -87,11 +88,11 @@ private struct QuorumTool {
 
     private func change(_ refusal: String, _ work: (VoteQuorumClient) -> String?) throws -> Int32 {
         guard let votes else {
-            streams.complain("\(refusal), corosync is not using votequorum")
+            context.console.plainError("\(refusal), corosync is not using votequorum")
             return 1
         }
         guard let failure = work(votes) else { return 0 }
-        streams.complain(failure)
+        context.console.plainError(failure)
         return 1
     }
 
@@ -100,29 +101,29 @@ private struct QuorumTool {
     private func showStatus() throws -> Int32 {
         let isQuorate: Bool
         do { isQuorate = try quorum.isQuorate() } catch {
-            streams.complain("Unable to get cluster quorate status: \(error.name)")
+            context.console.plainError("Unable to get cluster quorate status: \(error.name)")
             return 1
         }
         guard let notice = try track(follows: false) else { return 1 }
         do { try quorum.stopTracking() } catch {
-            streams.complain("Unable to stop quorum status tracking: \(error.name)")
+            context.console.plainError("Unable to stop quorum status tracking: \(error.name)")
         }
         guard let representative = try trackVotes(follows: false) else { return 1 }
         let report = report(notice, representative: representative)
-        guard report.show(isQuorate: isQuorate, streams) else { return 1 }
+        guard report.show(isQuorate: isQuorate, context) else { return 1 }
         return isQuorate ? 0 : Self.notQuorate
     }
 
     private func report(_ notice: QuorumClient.Notice, representative: UInt32) -> QuorumReport {
         QuorumReport(
             order: order, provider: provider, localNode: localNode, notice: notice, representative: representative,
-            votes: votes, names: NodeNames(order, map, administration, streams))
+            votes: votes, names: NodeNames(order, map, administration, context))
     }
 
     /// Subscribes to quorum notifications and returns the first one. On failure, prints an error and returns `nil`.
     private func track(follows: Bool) throws -> QuorumClient.Notice? {
         do { try quorum.startTracking(follows: follows) } catch {
-            streams.complain("Unable to start quorum status tracking: \(error.name)")
+            context.console.plainError("Unable to start quorum status tracking: \(error.name)")
             return nil
         }
         return nextNotice()
@@ -132,7 +133,7 @@ private struct QuorumTool {
         do {
             while true { if let notice = try quorum.nextNotice(milliseconds: -1) { return notice } }
         } catch {
-            streams.complain("Unable to dispatch quorum status: \(error.name)")
+            context.console.plainError("Unable to dispatch quorum status: \(error.name)")
             return nil
         }
     }
@@ -142,7 +143,7 @@ private struct QuorumTool {
     private func trackVotes(follows: Bool) throws -> UInt32? {
         guard let votes else { return 0 }
         do { try votes.startTracking(follows: follows) } catch {
-            streams.complain("Unable to start votequorum status tracking: \(error.name)")
+            context.console.plainError("Unable to start votequorum status tracking: \(error.name)")
             return nil
         }
         return nextRepresentative(votes)
@@ -152,25 +153,25 @@ private struct QuorumTool {
         do {
             while true { if let node = try votes.nextRepresentative(milliseconds: -1) { return node } }
         } catch {
-            streams.complain("Unable to dispatch votequorum status: \(error.name)")
+            context.console.plainError("Unable to dispatch votequorum status: \(error.name)")
             return nil
         }
     }
 
     private func monitor() throws -> Int32 {
         guard quorum.hasProvider else {
-            streams.print("\nQuorum is not configured - cannot monitor")
+            context.console.print("\nQuorum is not configured - cannot monitor")
             return try showStatus()
         }
         guard var notice = try track(follows: true), var representative = try trackVotes(follows: true) else {
             return 1
         }
         while true {
-            guard report(notice, representative: representative).show(isQuorate: notice.isQuorate, streams) else {
+            guard report(notice, representative: representative).show(isQuorate: notice.isQuorate, context) else {
                 return 1
             }
-            streams.print()
-            streams.flush()
+            context.console.print()
+            context.console.flush()
             guard let next = nextNotice() else { return 1 }
             notice = next
             if let votes {

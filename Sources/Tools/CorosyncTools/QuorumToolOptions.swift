@@ -1,3 +1,5 @@
+internal import ToolSupport
+
 /// The parsed options of `corosync-quorumtool`.
 struct QuorumToolOptions {
     enum Action: Equatable {
@@ -19,21 +21,21 @@ struct QuorumToolOptions {
     var isHexadecimal = false
     var usesMachineReadableFormat = false
 
-    init(_ arguments: [String], _ streams: ToolStreams) throws {
-        var options = OptionReader(arguments, program: streams.program, letters: "VHaslpmfe:v:hin:o:")
+    init(_ arguments: [String], _ context: ToolContext) throws {
+        var options = OptionReader(arguments, program: context.program, letters: "VHaslpmfe:v:hin:o:")
         while let item = options.next() {
             switch item {
-            case .option(let letter, let value): try take(letter, value, streams)
+            case .option(let letter, let value): try take(letter, value, context)
             case .mistake(let text):
-                streams.complain(text)
-                streams.write(Self.help(streams.program))
+                context.console.plainError(text)
+                context.console.write(Self.help(context.program))
                 throw ToolExit.failure
             }
         }
-        streams.warn(ofIgnored: options.words)
+        context.warn(ofIgnored: options.words)
     }
 
-    private mutating func take(_ letter: Character, _ value: String, _ streams: ToolStreams) throws {
+    private mutating func take(_ letter: Character, _ value: String, _ context: ToolContext) throws {
         let votes = Int64(Int32.max)
         switch letter {
         case "s": action = .status
@@ -47,35 +49,36 @@ struct QuorumToolOptions {
         case "e":
             action = .setExpectedVotes(
                 try Self.number(
-                    value, 1...votes, "New expected votes value was not valid, try a positive number", streams))
+                    value, 1...votes, "New expected votes value was not valid, try a positive number", context))
         case "v":
             action = .setVotes(
                 try Self.number(
-                    value, 0...votes, "New votes value was not valid, try a positive number or zero", streams))
+                    value, 0...votes, "New votes value was not valid, try a positive number or zero", context))
         case "n":
             node = try Self.number(
-                value, 1...Int64(UInt32.max), "The nodeid was not valid, try a positive number", streams)
+                value, 1...Int64(UInt32.max), "The nodeid was not valid, try a positive number", context)
         case "o":
             let orders: [String: Sorting] = ["a": .asDelivered, "n": .byName, "i": .byIdentifier]
             guard let order = orders[value] else {
-                streams.complain("Invalid ordering option. valid orders are a(address), i(node ID) or n(name)")
+                context.console.plainError(
+                    "Invalid ordering option. valid orders are a(address), i(node ID) or n(name)")
                 throw ToolExit.failure
             }
             sorting = order
         case "V":
-            streams.print("corosync-quorumtool version: 3.1.7")
+            context.console.print("corosync-quorumtool version: 3.1.7")
             throw ToolExit.success
         default:
-            streams.write(Self.help(streams.program))
+            context.console.write(Self.help(context.program))
             throw ToolExit.success
         }
     }
 
     private static func number(
-        _ text: String, _ range: ClosedRange<Int64>, _ mistake: String, _ streams: ToolStreams
+        _ text: String, _ range: ClosedRange<Int64>, _ mistake: String, _ context: ToolContext
     ) throws -> UInt32 {
         guard let number = NumberText.number(text, in: range), let fitting = UInt32(exactly: number) else {
-            streams.complain(mistake)
+            context.console.plainError(mistake)
             throw ToolExit.failure
         }
         return fitting

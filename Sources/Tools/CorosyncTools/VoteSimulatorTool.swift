@@ -2,15 +2,16 @@ internal import CorosyncConf
 internal import Glibc
 internal import Linux
 internal import Messaging
+internal import ToolSupport
 
 /// Runs `corosync-vqsim`, which simulates votes, splits and joins for the nodes of a corosync.conf(5).
 ///
 /// - Source: corosync-vqsim(8) of corosync 3.1.
 /// - Parameter defaultConfiguration: the file to read if `-c` is not given.
 package func runVoteSimulator(_ arguments: [String], program: String, defaultConfiguration: String) -> Int32 {
-    let streams = ToolStreams(program: program)
+    let context = ToolContext(program: program)
     do {
-        var tool = VoteSimulatorTool(configuration: defaultConfiguration, streams: streams)
+        var tool = VoteSimulatorTool(configuration: defaultConfiguration, context: context)
         try tool.read(arguments)
         try tool.simulate()
         return 0
@@ -21,13 +22,13 @@ private struct VoteSimulatorTool {
     private static let outputFailed = ToolExit(status: 3)
 
     var configuration: String
-    let streams: ToolStreams
+    let context: ToolContext
     /// The destination for quorum states; `nil` for standard output.
-    var file: ToolStreams?
+    var file: Console?
     var printsAtOnce = false
 
     mutating func read(_ arguments: [String]) throws {
-        var options = OptionReader(arguments, program: streams.program, letters: "c:o:nh")
+        var options = OptionReader(arguments, program: context.program, letters: "c:o:nh")
         while let item = options.next() {
             switch item {
             case .option("c", let path): configuration = path
@@ -38,18 +39,18 @@ private struct VoteSimulatorTool {
                 throw ToolExit.success
             case .option: break
             case .mistake(let text):
-                streams.complain(text)
+                context.console.plainError(text)
                 usage()
                 throw ToolExit.success
             }
         }
-        streams.warn(ofIgnored: options.words)
+        context.warn(ofIgnored: options.words)
     }
 
     private func usage() {
-        streams.write(
+        context.console.write(
             """
-            \(streams.program) [-c FILE] [-o FILE] [-n] [-h]
+            \(context.program) [-c FILE] [-o FILE] [-n] [-h]
 
             Simulates a cluster's quorum decisions. Reads commands from standard input;
             enter 'help' to list them.
@@ -62,27 +63,25 @@ private struct VoteSimulatorTool {
             """)
     }
 
-    private func openOutput(_ path: String) throws -> ToolStreams {
+    private func openOutput(_ path: String) throws -> Console {
         let descriptor = open(path, O_CREAT | O_WRONLY | O_TRUNC | O_CLOEXEC, 0o666)
         guard descriptor >= 0 else {
-            streams.complain(SystemCallFailure.latest("Unable to open \(path) for output").description)
+            context.console.plainError(SystemCallFailure.latest("Unable to open \(path) for output").description)
             throw Self.outputFailed
         }
-        return ToolStreams(program: streams.program) { _, text in
-            ToolStreams.write(text, to: descriptor)
-        }
+        return .plain(output: descriptor)
     }
 
     private func settings() throws -> ClusterSettings {
         let bytes: [UInt8]
         do { bytes = try File.input(configuration).readAll() } catch {
-            streams.complain("\(configuration): \(error.reason)")
+            context.console.plainError("\(configuration): \(error.reason)")
             throw ToolExit.failure
         }
         do {
             return try ClusterSettings.parse(String(decoding: bytes, as: UTF8.self), file: configuration).settings
         } catch {
-            streams.complain("\(error)")
+            context.console.plainError("\(error)")
             throw ToolExit.failure
         }
     }
@@ -95,10 +94,10 @@ private struct VoteSimulatorTool {
         _ = write(session.begin())
         while true {
             // Programs that parse a script's output skip lines that start with "#".
-            streams.write(isTerminal ? "vqsim> " : "#vqsim> ")
-            streams.flush()
+            context.console.write(isTerminal ? "vqsim> " : "#vqsim> ")
+            context.console.flush()
             guard let line = readLine() else { return }
-            if !isTerminal { streams.print(line) }
+            if !isTerminal { context.console.print(line) }
             let now = clock.now
             let output = session.receive(line, after: now - moment)
             moment = now
@@ -110,15 +109,14 @@ private struct VoteSimulatorTool {
     private func write(_ output: [VoteSession.Output]) -> Bool {
         for item in output {
             switch item {
-            case .state(let line): (file ?? streams).print(line)
-            case .console(let line): streams.print(line)
+            case .state(let line): (file ?? context.console).print(line)
+            case .console(let line): context.console.print(line)
             case .complaint(let line):
-                streams.flush()
-                streams.complain(line)
+                context.console.flush()
+                context.console.plainError(line)
             case .end: return false
             }
         }
-        file?.flush()
         return true
     }
 }

@@ -3,6 +3,7 @@ internal import Basics
 internal import CorosyncConf
 internal import Glibc
 internal import Linux
+internal import ToolSupport
 
 /// The scenario of `lockstep demo`: start two nodes, and watch the service recover from a process crash, a daemon
 /// crash and a power loss.
@@ -12,7 +13,7 @@ internal import Linux
 /// Ctrl-C.
 struct Demonstration {
     private let cluster: DemoCluster
-    private let output = DemoOutput()
+    private let output = Console.plain(usesColor: terminalWidth() != nil)
     private let probe: ServiceProbe
 
     /// Runs the demo. Returns 0 on success, 130 if it was interrupted, or 69 (EX_UNAVAILABLE) on failure.
@@ -51,15 +52,15 @@ struct Demonstration {
         results.append(try recover(from: .powerLoss))
         try stopPair()
         output.title("Time from the failure until the service responded again")
-        for line in results { output.note(line) }
-        output.note("A real fence device takes seconds, which add to the last two.")
+        for line in results { output.detail(line) }
+        output.detail("A real fence device takes seconds, which add to the last two.")
     }
 
     // MARK: - Stages
 
     private func startPair() throws(DemoFailure) {
         output.title("Starting a two-node cluster (n1 and n2) on the loopback interface")
-        output.note("all files are in \(cluster.directory) and will be removed")
+        output.detail("all files are in \(cluster.directory) and will be removed")
         try succeed(first, ["keygen"])
         try copyKey()
         output.done("generated corosync.conf for each node and a key to encrypt cluster traffic")
@@ -70,13 +71,13 @@ struct Demonstration {
         }
         output.done(
             "started \(cluster.messaging.daemons) on n1 and n2; the cluster formed in "
-                + DemoOutput.seconds(MonotonicClock.now() - begin))
+                + inSeconds(MonotonicClock.now() - begin))
         for line in cluster.configureLines { output.typed("crm configure \(line)") }
         try write(cluster.configureLines.joined(separator: "\n") + "\n", to: first.root + "/demo.crm")
         try succeed(first, ["configure", "load", "update", first.root + "/demo.crm"])
         let answer = try waitForAnswer(from: "n1", .seconds(30))
         output.done(
-            "http://127.0.0.1:\(cluster.port)/ responds from n1, \(DemoOutput.seconds(answer.at - begin)) after startup"
+            "http://127.0.0.1:\(cluster.port)/ responds from n1, \(inSeconds(answer.at - begin)) after startup"
         )
         // The service responds before its start operation completes. Wait, or the status would show it as starting and
         // the timeline would report the start after the node's failure.
@@ -106,17 +107,17 @@ struct Demonstration {
         } while answer.body?.contains("Served by \(fault.survivor)") != true
         timeline.note(answer.at - death, "first response from \(fault.survivor)")
         for _ in 0..<20 { timeline.collect(from: &events) }
-        for line in timeline.lines { output.line("    " + line) }
-        let outage = DemoOutput.seconds(answer.at - death)
+        for line in timeline.lines { output.print("    " + line) }
+        let outage = inSeconds(answer.at - death)
         output.done("the service responds from \(fault.survivor) after \(outage)")
-        let fencing = timeline.fencingTime.map { "including \(DemoOutput.seconds($0)) for the fence agent" }
+        let fencing = timeline.fencingTime.map { "including \(inSeconds($0)) for the fence agent" }
         return "\(fault.rawValue.leftPadded(to: 13, with: " "))  \(outage), \(fencing ?? "without fencing")"
     }
 
     /// Waits until n2 has checked that n1's fence device reports "on". Only then does it believe an "off".
     private func awaitDeviceVerification() throws(DemoFailure) {
         guard cluster.messaging == .builtIn else { return }
-        output.note("waiting for n2 to check that fence-n1 reports the power of n1 correctly")
+        output.detail("waiting for n2 to check that fence-n1 reports the power of n1 correctly")
         try wait("n2 to check fence-n1", .seconds(30)) {
             (try? File.readText(second.root + "/daemon.log"))?.firstRange(of: "fence-n1 reports that n1 is on") != nil
         }
@@ -138,7 +139,7 @@ struct Demonstration {
         let begin = MonotonicClock.now()
         try succeed(first, ["resource", "move", "web", "n1"])
         let answer = try waitForAnswer(from: "n1", .seconds(30))
-        output.done("the service responds from n1, \(DemoOutput.seconds(answer.at - begin)) after the command")
+        output.done("the service responds from n1, \(inSeconds(answer.at - begin)) after the command")
         try succeed(first, ["resource", "clear", "web"])
     }
 
@@ -155,7 +156,7 @@ struct Demonstration {
         guard status == 0 else {
             throw DemoFailure("lockstep \(words.joined(separator: " ")) failed with exit status \(status): \(text)")
         }
-        if isShown { for line in text.split(whereSeparator: \.isNewline) { output.note(String(line)) } }
+        if isShown { for line in text.split(whereSeparator: \.isNewline) { output.detail(String(line)) } }
     }
 
     private func copyKey() throws(DemoFailure) {
@@ -180,7 +181,7 @@ struct Demonstration {
         while !condition() {
             if Interruption.happened { throw DemoFailure("interrupted") }
             guard MonotonicClock.now() - begin < limit else {
-                throw DemoFailure("timed out after \(DemoOutput.seconds(limit)) waiting for \(what)")
+                throw DemoFailure("timed out after \(inSeconds(limit)) waiting for \(what)")
             }
             MonotonicClock.pause(pause)
         }
@@ -190,10 +191,10 @@ struct Demonstration {
         for node in cluster.nodes {
             let lines = ((try? File.readText(node.root + "/daemon.log")) ?? "")
                 .split(whereSeparator: \.isNewline)
-            output.note("last log messages from \(node.name):")
-            for line in lines.suffix(25) { output.note("  " + line) }
+            output.detail("last log messages from \(node.name):")
+            for line in lines.suffix(25) { output.detail("  " + line) }
             let others = (try? File.readText(node.root + "/corosync.log")) ?? ""
-            for line in others.split(whereSeparator: \.isNewline).suffix(10) { output.note("  corosync: " + line) }
+            for line in others.split(whereSeparator: \.isNewline).suffix(10) { output.detail("  corosync: " + line) }
         }
     }
 }

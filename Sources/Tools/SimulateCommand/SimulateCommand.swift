@@ -17,13 +17,12 @@ package func runSimulateCommand(arguments: [String]) -> Int32 {
         return ExitCode.usage.rawValue
     }
     if let topic = options.helpTopic {
-        _ = writeAll(1, Array(SimulateOption.description.help(topic: topic).utf8))
+        Console.plain().write(SimulateOption.description.help(topic: topic))
         return ExitCode.ok.rawValue
     }
     for warning in ignoredArgumentWarnings(options.ignored) { complain(warning) }
     guard let form = outputForm(options) else {
-        _ = writeAll(
-            2, Array("Error creating output format \(options.outputFormat ?? ""): Unknown output format\n".utf8))
+        Console.plain().plainError("Error creating output format \(options.outputFormat ?? ""): Unknown output format")
         return ExitCode.noSuchObject.rawValue
     }
     let descriptor: Int32
@@ -31,7 +30,7 @@ package func runSimulateCommand(arguments: [String]) -> Int32 {
         descriptor = try openOutput(options.outputFile)
     } catch {
         let name = options.outputFormat ?? "text"
-        _ = writeAll(2, Array("Error creating output format \(name): \(error.reason)\n".utf8))
+        Console.plain().plainError("Error creating output format \(name): \(error.reason)")
         return ExitCode(systemError: error.code).rawValue
     }
     let request = requestText(["crm_simulate"] + arguments)
@@ -54,7 +53,7 @@ package func perform(_ options: SimulateOptions, at time: Int64, saying output: 
 }
 
 /// Writes an error message to standard error.
-func complain(_ message: String) { _ = writeAll(2, Array("crm_simulate: \(message)\n".utf8)) }
+func complain(_ message: String) { Console.plain().plainError("crm_simulate: \(message)") }
 
 private func work(_ options: SimulateOptions, _ time: Int64, _ output: inout ToolOutput) -> ExitCode {
     if let directory = options.profileDirectory {

@@ -1,4 +1,5 @@
 internal import Basics
+internal import Linux
 
 /// A command's input and output, with colors and line wrapping on a terminal.
 package final class Console {
@@ -15,6 +16,11 @@ package final class Console {
     private let messageWidth: Int?
     private var sink: (Stream, String) -> Void
     private var reported: Set<String> = []
+    private var buffer = ""
+    /// Whether standard output is held back until `flush()`, as in a C program.
+    package var buffersOutput = false
+    /// Whether messages begin with `INFO:`, `WARNING:` or `ERROR:`.
+    package var labelsMessages = true
     /// Suppresses all output, for callers that report a command's result in their own format.
     package var isMuted = false
 
@@ -57,11 +63,27 @@ package final class Console {
         self.sink = sink
     }
 
+    deinit { flush() }
+
+    /// Returns a console that only writes, to a file descriptor and to standard error. It ignores write errors.
+    package static func plain(output: Int32 = 1, usesColor: Bool = false) -> Console {
+        Console(usesColor: usesColor, sink: { writeAll($0 == .output ? output : 2, Array($1.utf8)) })
+    }
+
     /// Whether a person types the input, even if the output is redirected.
     package var readsTerminal: Bool { isTerminal || secretReader != nil }
 
     private func emit(_ stream: Stream, _ text: String) {
-        if !isMuted { sink(stream, text) }
+        guard !isMuted else { return }
+        guard buffersOutput, stream == .output else { return sink(stream, text) }
+        buffer += text
+        if buffer.utf8.count > 1 << 16 { flush() }
+    }
+
+    /// Writes the output that `buffersOutput` has held back.
+    package func flush() {
+        if !buffer.isEmpty { sink(.output, buffer) }
+        buffer = ""
     }
 
     /// Runs `work`, and returns what it writes to standard output instead of printing it.
@@ -116,6 +138,7 @@ package final class Console {
     package func hint(_ text: String) { emit(.error, broken("       " + text, hanging: 7) + "\n") }
 
     private func tell(_ kind: String, _ style: TextStyle, _ message: String) {
+        guard labelsMessages else { return plainError(message) }
         emit(.error, broken(styled(kind, style) + ": " + message, hanging: kind.count + 2) + "\n")
     }
 
@@ -166,6 +189,7 @@ package final class Console {
 /// A terminal text style, as an ECMA-48 "select graphic rendition" code.
 package enum TextStyle: Int, Sendable {
     case bold = 1
+    case faint = 2
     case red = 31
     case green = 32
     case yellow = 33

@@ -136,15 +136,8 @@ final class ClusterWebBackend: WebBackend {
             if stream == .output { output += text } else { messages += text }
         }
 
-        /// The command's notes and warnings, without their prefixes and without any secrets that they quote.
-        var remarks: [String] {
-            Redaction().text(messages).split(separator: "\n").map { line in
-                for kind in ["INFO: ", "WARNING: "] where line.hasPrefix(kind) {
-                    return String(line.dropFirst(kind.count))
-                }
-                return String(line)
-            }
-        }
+        /// The command's notes and warnings, without any secrets that they quote.
+        var remarks: [String] { Redaction().text(messages).split(separator: "\n").map(String.init) }
     }
 
     /// Returns a session that runs commands on behalf of a user, on the calling thread.
@@ -152,6 +145,7 @@ final class ClusterWebBackend: WebBackend {
     /// - Parameter user: `nil` for the web server's own account, which ACLs do not restrict.
     func session(for user: String?, _ said: CapturedOutput, connection: (any ClusterConnection)? = nil) -> Session {
         let console = Console { said.take($0, $1) }
+        console.labelsMessages = false
         let client = client(for: user)
         let session = Session(
             programName: programName, console: console,

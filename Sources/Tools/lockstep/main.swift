@@ -28,29 +28,30 @@ while let text = entry.pointee {
     let typed = processArguments().first ?? name
     return typed == name || typed.hasSuffix("/" + name) ? typed : name
 }
-var console = ToolConsole.ofLocalHost { [environment] in
-    Result { () throws(CommandFailure) in try readClusterCIB(environment) }
-        .mapError { failure in
-            switch failure.code {
-            case .noInput: .noInput
-            case .insufficientPrivileges: .forbidden
-            default: .notConnected
+let host = { @Sendable [environment] in
+    ToolHost.local {
+        Result { () throws(CommandFailure) in try readClusterCIB(environment) }
+            .mapError { failure in
+                switch failure.code {
+                case .noInput: .noInput
+                case .insufficientPrivileges: .forbidden
+                default: .notConnected
+                }
             }
-        }
+    }
 }
-console.program = processArguments().first ?? ""
 /// Returns `LOCKSTEP_ROOT`. It is read on each call, because `--root` sets the variable after startup.
 @Sendable func root() -> String? { getenv("LOCKSTEP_ROOT").map { String(cString: $0) } }
 @Sendable func place() -> ServiceSocketLocation { root().map { .directory(NodeDirectory(root: $0).run) } ?? .machine }
 let hosted = [
     HostedProgram("iso8601", "Parse ISO 8601 dates, durations and periods", tool: .iso8601) {
-        [console] in runISO8601Tool($0, console)
+        [host] in runISO8601Tool($0, host())
     },
     HostedProgram(
         "crm_verify", "Check a configuration (Pacemaker-compatible)", tool: .crmVerify, readsCIB: true
-    ) { [console] in runVerifyTool($0, console) },
+    ) { [host] in runVerifyTool($0, host()) },
     HostedProgram("rule", "Check whether configured rules are in effect", tool: .crmRule) {
-        [console] in runRuleTool($0, console)
+        [host] in runRuleTool($0, host())
     },
     HostedProgram(
         "simulate", "Simulate the cluster's response to changes and failures",

@@ -12,34 +12,28 @@ package struct PlacementText {
 
     package func render() -> String {
         guard !table.rows.isEmpty else { return "No resources.\n" }
-        var lines: [String] = []
-        let headers = table.nodes.map { $0.name + ($0.state.map { " (\($0))" } ?? "") }
-        let nameWidth = max(8, table.rows.map { name($0).count }.max() ?? 0)
-        let widths = table.nodes.indices.map { node in
-            max(headers[node].count, table.rows.map { table.cell($0, node).count }.max() ?? 0)
-        }
-        lines.append(
-            style(
-                "RESOURCE".padded(to: nameWidth) + "  "
-                    + zip(headers, widths).map { $0.leftPadded(to: $1) }.joined(separator: "  "),
-                .heading))
+        let heading = ["RESOURCE"] + table.nodes.map { $0.name + ($0.state.map { " (\($0))" } ?? "") }
+        let aligned = alignedColumns([heading] + table.rows.map(cells), rightAligned: 1..<heading.count)
+        var lines = [style(aligned[0], .heading)]
         var outermostParent: String?
-        for row in table.rows {
+        for (row, line) in zip(table.rows, aligned.dropFirst()) {
             if row.outermostParent != outermostParent, let next = row.outermostParent {
                 lines.append(style(next, .quiet))
             }
             outermostParent = row.outermostParent
-            let cells = table.nodes.indices.map { node -> String in
-                let text = table.cell(row, node).leftPadded(to: widths[node])
-                if row.chosen == node { return style(text, .chosen) }
-                if row.scores[node].map({ $0.isMinusInfinite }) ?? false { return style(text, .rejected) }
-                return text
-            }
-            let remark = row.outcome.isChange ? "  " + row.outcome.rawValue : ""
-            lines.append(name(row).padded(to: nameWidth) + "  " + cells.joined(separator: "  ") + remark)
+            lines.append(line)
         }
         lines.append("→ assigned node   · current node   -∞ not allowed   – not a candidate")
         return lines.joined(separator: "\n") + "\n"
+    }
+
+    private func cells(_ row: PlacementTable.Row) -> [String] {
+        let scores = table.nodes.indices.map { node -> String in
+            let text = table.cell(row, node)
+            if row.chosen == node { return style(text, .chosen) }
+            return row.scores[node]?.isMinusInfinite == true ? style(text, .rejected) : text
+        }
+        return [name(row)] + scores + (row.outcome.isChange ? [row.outcome.rawValue] : [])
     }
 
     private func name(_ row: PlacementTable.Row) -> String {

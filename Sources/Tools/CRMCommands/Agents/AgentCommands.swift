@@ -120,8 +120,6 @@ private func show(_ metadata: AgentMetadata, of name: String, _ console: Console
 package func printColumns(_ names: [String], _ console: Console) {
     let width = (names.map(\.count).max() ?? 0) + 2
     let columns = console.isTerminal ? max(1, console.width / max(1, width)) : 1
-    for start in stride(from: 0, to: names.count, by: columns) {
-        let row = names[start..<min(start + columns, names.count)]
-        console.print(trimmed(columns == 1 ? row.joined() : row.map { $0.padded(to: width) }.joined()))
-    }
+    let rows = stride(from: 0, to: names.count, by: columns).map { Array(names[$0...].prefix(columns)) }
+    for line in alignedColumns(rows) { console.print(line) }
 }

@@ -1,6 +1,7 @@
 internal import CorosyncConf
 internal import Glibc
 internal import Linux
+internal import ToolSupport
 
 /// Runs `lockstep convert FILE [--output FILE]`. Writes the new configuration to standard output, and notes about
 /// settings that have no equivalent to standard error.
@@ -61,10 +62,7 @@ private let convertHelp = """
                          (default: standard output)
     """
 
-private func tell(_ text: String) {
-    let line = Array("lockstep convert: \(text)\n".utf8)
-    _ = Glibc.write(STDERR_FILENO, line, line.count)
-}
+private func tell(_ text: String) { Console.plain().plainError("lockstep convert: \(text)") }
 
 private func complain(_ status: Int32, _ text: String) -> Int32 {
     tell(text)

@@ -6,33 +6,33 @@ internal import XMLTree
 ///
 /// - Parameters:
 ///   - words: the arguments, without the tool's name.
-///   - console: the tool's input and output.
+///   - host: the tool's input and output.
 /// - Returns: 0 on success, 1 if the result does not match `--expected`, 2 for invalid input, or 64 for invalid
 ///   arguments.
 /// - Source: iso8601(8) of Pacemaker 2.1.5.
-package func runISO8601Tool(_ words: [String], _ console: ToolConsole) -> Int32 {
-    switch ISO8601Tool.description.start(words, console) {
+package func runISO8601Tool(_ words: [String], _ host: ToolHost) -> Int32 {
+    switch ISO8601Tool.description.start(words, host) {
     case .done(let code): return code
     case .arguments(let arguments):
-        guard var writer = ToolOutputWriter("iso8601", words, arguments, console) else {
+        guard var writer = ToolOutputWriter("iso8601", words, arguments, host) else {
             return ExitCode.failure.rawValue
         }
-        let code = ISO8601Tool(arguments, console).run(&writer.output)
+        let code = ISO8601Tool(arguments, host).run(&writer.output)
         return writer.finish(code)
     }
 }
 
 struct ISO8601Tool {
     let arguments: ToolArguments
-    let console: ToolConsole
+    let host: ToolHost
     let clock: CivilClock
     let style: CivilTime.Style
     let showsOffset: Bool
 
-    init(_ arguments: ToolArguments, _ console: ToolConsole) {
+    init(_ arguments: ToolArguments, _ host: ToolHost) {
         self.arguments = arguments
-        self.console = console
-        let (seconds, offset) = console.clock()
+        self.host = host
+        let (seconds, offset) = host.clock()
         clock = CivilClock(now: WallTime(seconds: seconds), offset: offset)
         showsOffset = arguments.has("local")
         style =
@@ -65,7 +65,7 @@ struct ISO8601Tool {
     }
 
     private func refuse(_ failure: CivilTimeFailure, _ what: String, _ output: inout ToolOutput) -> CivilTimeFailure {
-        if arguments.verbosity > 0 { console.log(failure.origin, "error", failure.message) }
+        if arguments.verbosity > 0 { host.log(failure.origin, "error", failure.message) }
         output.problem("iso8601: \(what)")
         return failure
     }

@@ -6,26 +6,26 @@ internal import XMLTree
 ///
 /// - Parameters:
 ///   - words: the arguments, without the tool's name.
-///   - console: the tool's input and output.
+///   - host: the tool's input and output.
 /// - Returns: 0 if in effect, 110 if expired, 111 if not yet in effect, 105 if the rule does not exist, 109 if its ID
 ///   is ambiguous, 3 if it cannot be evaluated, 112 if it is malformed, 65 for invalid data, or 64 for invalid
 ///   arguments.
 /// - Source: crm_rule(8) of Pacemaker 2.1.5.
-package func runRuleTool(_ words: [String], _ console: ToolConsole) -> Int32 {
-    switch RuleTool.description.start(words, console) {
+package func runRuleTool(_ words: [String], _ host: ToolHost) -> Int32 {
+    switch RuleTool.description.start(words, host) {
     case .done(let code): return code
     case .arguments(let arguments):
-        guard let output = ToolOutputWriter("crm_rule", words, arguments, console) else {
+        guard let output = ToolOutputWriter("crm_rule", words, arguments, host) else {
             return ExitCode.failure.rawValue
         }
-        var tool = RuleTool(arguments: arguments, console: console, answer: output)
+        var tool = RuleTool(arguments: arguments, host: host, answer: output)
         return tool.run()
     }
 }
 
 private struct RuleTool {
     let arguments: ToolArguments
-    let console: ToolConsole
+    let host: ToolHost
     var answer: ToolOutputWriter
 
     mutating func run() -> Int32 {
@@ -61,14 +61,14 @@ private struct RuleTool {
     }
 
     private func effectiveClock() throws(Refusal) -> CivilClock {
-        let (seconds, offset) = console.clock()
+        let (seconds, offset) = host.clock()
         let present = CivilClock(now: WallTime(seconds: seconds), offset: offset)
         guard let text = arguments.value("date") else { return present }
         do {
             let date = try CivilTime(reading: text, clock: present)
             return CivilClock(now: WallTime(seconds: date.epoch), offset: date.offset)
         } catch {
-            if arguments.verbosity > 0 { console.log(error.origin, "error", error.message) }
+            if arguments.verbosity > 0 { host.log(error.origin, "error", error.message) }
             throw Refusal(code: .dataError, message: "Invalid date specified: '\(text)'")
         }
     }
@@ -76,7 +76,7 @@ private struct RuleTool {
     private mutating func readCIB() throws(Refusal) -> XMLElement {
         switch arguments.value("xml-text") {
         case "-":
-            guard let bytes = console.read("-"), let cib = try? XMLElement(parsing: bytes) else {
+            guard let bytes = host.read("-"), let cib = try? XMLElement(parsing: bytes) else {
                 throw Refusal(code: .dataError, message: "Couldn't parse input from STDIN\n")
             }
             return cib
@@ -86,7 +86,7 @@ private struct RuleTool {
             }
             return cib
         case nil:
-            switch console.clusterCIB() {
+            switch host.clusterCIB() {
             case .success(let bytes):
                 if let cib = try? XMLElement(parsing: bytes) { return cib }
                 throw Refusal(code: .dataError, message: "Couldn't parse the cluster's configuration")

@@ -9,29 +9,29 @@ package enum ToolStart {
 
 extension ToolDescription {
     /// Parses the arguments and handles `--help` and `--version`.
-    package func start(_ words: [String], _ console: ToolConsole) -> ToolStart {
+    package func start(_ words: [String], _ host: ToolHost) -> ToolStart {
         let arguments: ToolArguments
         do { arguments = try ToolArguments(words, self) } catch {
-            console.write(.error, "\(name): \(error.message)\n")
+            host.console.plainError("\(name): \(error.message)")
             return .done(ExitCode.usage.rawValue)
         }
         if let topic = arguments.helpTopic {
-            console.write(.output, help(topic: topic))
+            host.console.write(help(topic: topic))
             return .done(ExitCode.ok.rawValue)
         }
         if arguments.has("version") {
-            var writer = ToolOutputWriter(name, words, arguments, console)
+            var writer = ToolOutputWriter(name, words, arguments, host)
             writer?.output.reportVersion()
             return .done(writer?.finish(.ok) ?? ExitCode.failure.rawValue)
         }
-        for warning in ignoredArgumentWarnings(arguments.ignored) { console.write(.error, "\(name): \(warning)\n") }
+        for warning in ignoredArgumentWarnings(arguments.ignored) { host.console.plainError("\(name): \(warning)") }
         return .arguments(arguments)
     }
 }
 
-extension ToolConsole {
+extension ToolHost {
     /// Writes a log line in the format that Pacemaker's libraries use on a terminal.
     func log(_ origin: String, _ severity: String, _ message: String) {
-        write(.error, "(\(origin)) \t\(severity): \(message)\n")
+        console.plainError("(\(origin)) \t\(severity): \(message)")
     }
 }

@@ -9,23 +9,23 @@ internal import XMLTree
 ///
 /// - Parameters:
 ///   - words: the arguments, without the tool's name.
-///   - console: the tool's input and output.
+///   - host: the tool's input and output.
 /// - Returns: 0 if valid, 78 if invalid, 76 if the input is not a CIB, 1 if it cannot be read, or 64 for invalid
 ///   arguments.
 /// - Source: crm_verify(8) of Pacemaker 2.1.5. Schema violations use Lockstep's own wording, which gives the file,
 ///   line, element and expected content.
-package func runVerifyTool(_ words: [String], _ console: ToolConsole) -> Int32 {
-    switch VerifyTool.description.start(words, console) {
+package func runVerifyTool(_ words: [String], _ host: ToolHost) -> Int32 {
+    switch VerifyTool.description.start(words, host) {
     case .done(let code): return code
     case .arguments(let arguments):
-        guard var output = ToolOutputWriter("crm_verify", words, arguments, console) else {
+        guard var output = ToolOutputWriter("crm_verify", words, arguments, host) else {
             return ExitCode.failure.rawValue
         }
-        let tool = VerifyTool(arguments: arguments, console: console) { message in
+        let tool = VerifyTool(arguments: arguments, host: host) { message in
             if output.output.form == .xml {
                 output.output.problem(message)
             } else if !arguments.has("quiet") {
-                console.write(.error, message + "\n")
+                host.console.plainError(message + "")
             }
         }
         let code = tool.run()
@@ -35,7 +35,7 @@ package func runVerifyTool(_ words: [String], _ console: ToolConsole) -> Int32 {
 
 private struct VerifyTool {
     let arguments: ToolArguments
-    let console: ToolConsole
+    let host: ToolHost
     /// Reports a problem to the user.
     let report: (String) -> Void
 
@@ -58,7 +58,7 @@ private struct VerifyTool {
                     code: .protocolError,
                     message: "This tool can only check complete configurations (i.e. those starting with <cib>).")
             }
-            if let path = arguments.value("save-xml"), !console.save(root.formatted(), path) {
+            if let path = arguments.value("save-xml"), !host.save(root.formatted(), path) {
                 throw Refusal(code: .cannotCreate, message: "Couldn't write \(path)")
             }
             return conclude(checkConfiguration(root, place))
@@ -73,14 +73,14 @@ private struct VerifyTool {
     /// Reads the CIB. If it is not well-formed, reports the error and returns a `nil` root.
     private func readConfiguration() throws(Refusal) -> (root: XMLElement?, place: String) {
         if arguments.has("live-check") {
-            switch console.clusterCIB() {
+            switch host.clusterCIB() {
             case .success(let bytes): return (try parse(bytes, "cluster"), "cluster")
             case .failure(let failure):
                 throw Refusal(code: failure.exit, message: "CIB query failed: " + failure.exit.message)
             }
         }
         if let path = arguments.value("xml-file") {
-            guard let bytes = console.read(path).flatMap(decompressed), bytes.contains(UInt8(ascii: "<")) else {
+            guard let bytes = host.read(path).flatMap(decompressed), bytes.contains(UInt8(ascii: "<")) else {
                 throw Refusal(code: .failure, message: "Couldn't parse input file: \(path)")
             }
             return (try parse(bytes, path), path)
@@ -93,7 +93,7 @@ private struct VerifyTool {
             throw Refusal(
                 code: .failure, message: "No configuration source specified.  Use --help for usage information.")
         }
-        guard let bytes = console.read("-"), bytes.contains(UInt8(ascii: "<")) else {
+        guard let bytes = host.read("-"), bytes.contains(UInt8(ascii: "<")) else {
             throw Refusal(code: .failure, message: "Couldn't parse input from STDIN.")
         }
         return (try parse(bytes, ""), "")
@@ -163,7 +163,7 @@ private struct VerifyTool {
     /// Pacemaker, no other outcome of running the scheduler makes `crm_verify` report a problem.
     private func unfenceableNodes(_ root: XMLElement) -> [String] {
         guard root.child("status") != nil else { return [] }
-        let clock = console.clock()
+        let clock = host.clock()
         var input = SchedulerInput(cib: CIBDocument.upgradedRoot(of: root), now: WallTime(seconds: clock.seconds))
         input.utcOffset = clock.offset
         return schedule(input).unfenceable
@@ -186,7 +186,7 @@ private struct VerifyTool {
     private func log(_ origin: String, _ severity: CIBProblem.Severity, _ message: String) {
         if isXML { return report("\(severity.rawValue): \(message)") }
         guard !arguments.has("quiet"), arguments.verbosity >= (severity == .error ? 1 : 2) else { return }
-        console.log(origin, severity.rawValue, message)
+        host.log(origin, severity.rawValue, message)
     }
 
     private func conclude(_ verdict: Verdict) -> ExitCode {

@@ -165,15 +165,8 @@ package struct NetworkGrid {
 
     /// Aligns cells in columns, or returns `nil` if the lines would be longer than `limit`.
     private func aligned(_ rows: [[(text: String, isFault: Bool)]], limit: Int) -> [String]? {
-        let widths = (rows.first ?? []).indices.map { column in rows.map { $0[column].text.count }.max() ?? 0 }
-        guard widths.reduce(0, +) + 2 * (widths.count - 1) <= limit else { return nil }
-        return rows.map { row in
-            let cells = zip(row, widths).map { cell, width in
-                (cell.isFault ? highlight(cell.text) : cell.text)
-                    + String(repeating: " ", count: width - cell.text.count)
-            }
-            return Self.trimmed(cells.joined(separator: "  "))
-        }
+        let lines = alignedColumns(rows.map { $0.map { $0.isFault ? highlight($0.text) : $0.text } })
+        return lines.allSatisfy { endColumn(of: $0[...], from: 0) <= limit } ? lines : nil
     }
 
     private static func trimmed(_ line: String) -> String { String(line.reversed().drop { $0 == " " }.reversed()) }

@@ -1,5 +1,6 @@
 import Synchronization
 import Testing
+import ToolSupport
 
 @testable import PacemakerTools
 
@@ -12,19 +13,21 @@ struct ToolRun: Equatable {
 
 /// Runs a tool in an isolated environment, with the clock at noon on 2026-03-04 and the time zone UTC+1.
 func run(
-    _ tool: ([String], ToolConsole) -> Int32, _ words: [String], files: [String: String] = [:],
+    _ tool: ([String], ToolHost) -> Int32, _ words: [String], files: [String: String] = [:],
     cluster: Result<[UInt8], ToolCIBFailure> = .failure(.notConnected)
 ) -> ToolRun {
     let written = Mutex(["output": "", "error": ""])
-    let console = ToolConsole(
-        write: { stream, text in written.withLock { $0[stream == .output ? "output" : "error"]? += text } },
+    let host = ToolHost(
+        console: Console(sink: { stream, text in
+            written.withLock { $0[stream == .output ? "output" : "error"]? += text }
+        }),
         save: { text, path in
             written.withLock { $0[path] = text }
             return true
         },
         read: { path in files[path].map { Array($0.utf8) } }, clusterCIB: { cluster },
         clock: { (1_772_625_600, 3600) })
-    let code = tool(words, console)
+    let code = tool(words, host)
     return written.withLock { ToolRun(code: code, output: $0["output"] ?? "", error: $0["error"] ?? "") }
 }
 

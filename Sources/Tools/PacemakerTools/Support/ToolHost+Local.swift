@@ -2,15 +2,15 @@ internal import Glibc
 internal import Linux
 internal import ToolSupport
 
-extension ToolConsole {
-    /// Returns a console that uses this host's terminal, files and clock.
+extension ToolHost {
+    /// Returns this host's terminal, files and clock.
     ///
     /// - Parameter clusterCIB: fetches the cluster's CIB.
-    package static func ofLocalHost(
-        clusterCIB: @escaping @Sendable () -> Result<[UInt8], ToolCIBFailure>
-    ) -> ToolConsole {
-        ToolConsole(
-            write: { stream, text in _ = writeAll(stream == .output ? 1 : 2, Array(text.utf8)) },
+    package static func local(
+        clusterCIB: @escaping () -> Result<[UInt8], ToolCIBFailure>
+    ) -> ToolHost {
+        ToolHost(
+            program: processArguments().first ?? "", console: .plain(),
             save: { text, path in (try? File.write(Array(text.utf8), to: path)) != nil },
             read: { try? File.input($0).readAll() }, clusterCIB: clusterCIB,
             clock: {

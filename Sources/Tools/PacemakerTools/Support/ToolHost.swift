@@ -1,23 +1,20 @@
 internal import ToolSupport
 
-/// All of a tool's I/O: its output streams, files, the CIB and the clock.
-package struct ToolConsole: Sendable {
-    package enum Stream: Sendable { case output, error }
-
+/// All I/O of a tool that needs no session: its console, files, the CIB and the clock.
+package struct ToolHost {
     /// The name that the program was invoked with.
     package var program = ""
-    /// Writes text unchanged.
-    package var write: @Sendable (Stream, String) -> Void
+    var console: Console
     /// Writes a whole file and returns whether that succeeded.
-    package var save: @Sendable (_ text: String, _ path: String) -> Bool
+    package var save: (_ text: String, _ path: String) -> Bool
     /// Reads a whole file, or standard input for `-`. Returns `nil` on failure.
-    package var read: @Sendable (_ path: String) -> [UInt8]?
+    package var read: (_ path: String) -> [UInt8]?
     /// Fetches the cluster's CIB, or the file that replaces it.
-    package var clusterCIB: @Sendable () -> Result<[UInt8], ToolCIBFailure>
+    package var clusterCIB: () -> Result<[UInt8], ToolCIBFailure>
     /// Returns the seconds since the epoch, and the local UTC offset in seconds.
-    package var clock: @Sendable () -> (seconds: Int64, offset: Int64)
+    package var clock: () -> (seconds: Int64, offset: Int64)
     /// Returns the schema version for XML output.
-    var apiVersion: @Sendable () -> APIVersion = { .oldest }
+    var apiVersion: () -> APIVersion = { .oldest }
 }
 
 /// The reason why the cluster's CIB is unavailable.
