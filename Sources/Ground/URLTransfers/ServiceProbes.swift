@@ -46,9 +46,11 @@ package final class ServiceProbes<Key> {
             transfer.set(CURLOPT_CONNECT_ONLY, 1)
             lockstep_curl_stop_at_reset(transfer.handle)
         }
-        for option in [CURLOPT_FRESH_CONNECT, CURLOPT_FORBID_REUSE, Self.quickExit] { transfer.set(option, 1) }
+        for option in [CURLOPT_FRESH_CONNECT, CURLOPT_FORBID_REUSE] { transfer.set(option, 1) }
         for option in [CURLOPT_DNS_CACHE_TIMEOUT, CURLOPT_SSL_SESSIONID_CACHE] { transfer.set(option, 0) }
-        guard curl_multi_add_handle(multi, transfer.handle) == CURLM_OK else {
+        let isSetUp = transfer.setupResult == CURLE_OK
+        transfer.set(Self.quickExit, 1)
+        guard isSetUp, curl_multi_add_handle(multi, transfer.handle) == CURLM_OK else {
             throw TransferFailure(description: "libcurl could not start the transfer")
         }
         running[transfer.handle] = (key, transfer, onlyConnects)

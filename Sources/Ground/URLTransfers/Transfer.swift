@@ -16,7 +16,7 @@ final class Transfer {
     private var unsent: ArraySlice<UInt8> = []
     private var received: [UInt8] = []
     /// The first error in setting an option. A transfer must not run without, for example, a setting that demands TLS.
-    private var setupResult = CURLE_OK
+    private(set) var setupResult = CURLE_OK
 
     init(url: String, schemes: [String], timeout: Duration) throws(TransferFailure) {
         // Redirects are never followed, so the URL alone determines the protocol.

@@ -2,9 +2,8 @@ package import Agents
 package import XMLTree
 
 extension AgentReference {
-    /// Reads the agent recorded in an `lrm_resource` element. Returns `nil` if the element has no valid class or no
-    /// type.
-    package init?(recordedIn entry: XMLElement) {
+    /// Reads the agent of a `primitive`, `template` or `lrm_resource`. Returns `nil` if it has no valid class or no type.
+    package init?(of entry: XMLElement) {
         guard let standard = entry["class"].flatMap({ AgentStandard(rawValue: $0) }), let type = entry["type"] else {
             return nil
         }

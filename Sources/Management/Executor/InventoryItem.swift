@@ -204,7 +204,7 @@ struct InventoryItem: Sendable, Equatable {
 extension InventoryItem {
     /// Reads an `lrm_resource` element of the CIB or of the journal. Returns `nil` if it names no valid agent.
     init?(_ element: XMLElement) {
-        guard let agent = AgentReference(recordedIn: element) else { return nil }
+        guard let agent = AgentReference(of: element) else { return nil }
         self.agent = agent
         parameters = element.child("parameters")?.children.map { .init($0["name"] ?? "", $0["value"] ?? "") }
         records = element.children("lrm_rsc_op").filter { $0["operation"] != "notify" }

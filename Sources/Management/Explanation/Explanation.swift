@@ -86,6 +86,8 @@ package struct Candidate: Sendable, Equatable {
     package var isUsable: Bool
     /// Why the node was chosen or rejected.
     package var verdict: String
+    /// The verdict without its cause, if a ban or a negative score rules the node out.
+    var exclusion: String?
     package var terms: [ScoreTerm]
 }
 

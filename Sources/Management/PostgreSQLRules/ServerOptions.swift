@@ -1,10 +1,9 @@
 /// The settings that the agent gives a server on its command line, where they override every file and stay out of backups.
 package enum ServerOptions {
+    /// The settings that end a recovery before the end of the WAL.
+    package static let recoveryTargets = ["", "_lsn", "_name", "_time", "_xid"].map { "recovery_target" + $0 }
     /// What a restore leaves behind. A primary ignores these, but a standby would act on them.
-    private static let leftovers = [
-        "recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time", "recovery_target_xid",
-        "recovery_end_command", "archive_cleanup_command",
-    ]
+    private static let leftovers = recoveryTargets + ["recovery_end_command", "archive_cleanup_command"]
 
     /// Returns the settings of a standby, which gets WAL only from its own disk and from the primary.
     package static func ofStandby(in cluster: ClusterFacts) -> [String: String] {

@@ -106,11 +106,15 @@ package func applicationWarnings(_ activity: NodeStatus, programName: String) ->
         "The last stop of \(id) on \(node) left \(processes) running. To have future stops end such processes, run: "
             + "\(programName) resource meta \(id) set leftover-processes terminate. If they should stay, set it to keep."
     }
-    return lines
-        + (activity.findings(.healthCheckNeverPassed) + activity.findings(.healthCheckIgnored)).prefix(5).map {
-            node, id, reason in
-            "The health check of \(id) on \(node) is being ignored, because \(reason). To correct it, run: \(programName) configure edit \(id)"
+    func ignoredChecks(_ kind: NodeFinding.Kind, advice: (String) -> String) -> [String] {
+        activity.findings(kind).map {
+            "The health check of \($1) on \($0) is being ignored, because \($2)" + advice($1)
         }
+    }
+    let mistaken = ignoredChecks(.healthCheckNeverPassed) {
+        ". To correct it, run: \(programName) configure edit \($0)"
+    }
+    return lines + (mistaken + ignoredChecks(.healthCheckIgnored) { _ in "" }).prefix(5)
 }
 
 /// Merges the findings that have the same node and detail, so that they share one warning. The order is kept.

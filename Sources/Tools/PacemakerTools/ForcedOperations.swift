@@ -1,5 +1,6 @@
 package import Agents
 internal import Basics
+internal import CIBReading
 internal import CRMCommands
 internal import CRMSyntax
 internal import CommandSession

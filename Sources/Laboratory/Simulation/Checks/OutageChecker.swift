@@ -84,7 +84,7 @@ final class OutageChecker {
     }
 
     private func note(_ event: ClusterEvent.Kind, on node: Int) {
-        if case .actionFinished(let operation, let resource, cluster.name(node), let code, _) = event {
+        if case .actionFinished(let operation, let resource, cluster.name(node), let code, _, _) = event {
             if ![0, 8].contains(code), code != 7 || operation != "\(resource)_monitor_0" {
                 failures[node, default: [:]][resource] = operation
             } else if operation.hasSuffix("_0") || failures[node]?[resource] == operation {

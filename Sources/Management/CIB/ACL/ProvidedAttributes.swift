@@ -16,7 +16,7 @@ package struct ProvidedAttributes {
 
     /// - Parameter configuration: The `configuration` element, whose databases have attributes of their own.
     package init(_ configuration: XMLElement) {
-        for id in ConfigurationReader(configuration).primitives(where: { AgentReference(recordedIn: $0) == .postgreSQL }
+        for id in ConfigurationReader(configuration).primitives(where: { AgentReference(of: $0) == .postgreSQL }
         ).map(
             \.id)
         {

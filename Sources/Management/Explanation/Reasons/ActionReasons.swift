@@ -74,15 +74,8 @@ extension Reasoning {
         return result + fencingWaitReasons(planned("start"))
     }
 
-    /// Returns why the resource was not assigned to a node. It is the text from `rejection(of:)` without the prefix
-    /// "not allowed: " or "negative score: ".
-    func plainRejection(_ node: Int) -> String {
-        let text = rejection(of: node)
-        for start in ["not allowed: ", "negative score: "] where text.hasPrefix(start) {
-            return String(text.dropFirst(start.count))
-        }
-        return text
-    }
+    /// Returns why the resource was not assigned to a node, without the kind of an exclusion.
+    func plainRejection(_ node: Int) -> String { exclusion(of: node)?.cause ?? rejection(of: node) }
 
     /// Returns sentences that explain why the resource moves to the node `next` although it is allowed on the node
     /// `current`. `score` is its score on `current`.

@@ -192,6 +192,7 @@ struct Reasoning {
                 isCurrent: resource.activeNodes.contains(node),
                 isUsable: stateText(node) == nil,
                 verdict: node == next ? chosenVerdict : rejection(of: node),
+                exclusion: node == next ? nil : exclusion(of: node)?.kind,
                 terms: cluster.terms(of: index, on: node))
         }
     }
@@ -216,25 +217,25 @@ struct Reasoning {
         }
     }
 
+    /// Returns what rules a usable node out, if it is a ban or a negative score.
+    func exclusion(of node: Int) -> (kind: String, cause: String)? {
+        guard stateText(node) == nil else { return nil }
+        let terms = placeTerms(node)
+        let ban = terms.first { $0.amount.isMinusInfinite }?.text
+        guard let score = score(node) else { return choice == nil ? ban.map { ("not allowed", $0) } : nil }
+        if score.isMinusInfinite { return ("not allowed", ban ?? "score -INFINITY") }
+        guard score < .zero else { return nil }
+        return ("negative score", terms.filter { $0.amount < .zero }.min { $0.amount < $1.amount }?.text ?? "")
+    }
+
     /// Returns a short reason why a node was not chosen.
     func rejection(of node: Int) -> String {
         if let state = stateText(node) { return state }
+        if let (kind, cause) = exclusion(of: node) { return "\(kind): \(cause)" }
         guard let score = score(node) else {
-            if choice == nil {
-                let bans = placeTerms(node).filter { $0.amount.isMinusInfinite }
-                return bans.first.map { "not allowed: \($0.text)" } ?? ""
-            }
+            if choice == nil { return "" }
             return cluster.ledger.cluster.isSymmetric
                 ? "not a candidate" : "no location constraint allows it (symmetric-cluster=false)"
-        }
-        let terms = placeTerms(node)
-        if score.isMinusInfinite {
-            let bans = terms.filter { $0.amount.isMinusInfinite }.map(\.text)
-            return "not allowed: " + (bans.first ?? "score -INFINITY")
-        }
-        if score < .zero {
-            let against = terms.filter { $0.amount < .zero }.sorted { $0.amount < $1.amount }
-            return "negative score: " + (against.first.map { "\($0.text)" } ?? "")
         }
         guard let next, let best = self.score(next) else {
             if resource.nextRole == .stopped || choice?.rule == .stopAll { return "the resource must be stopped" }

@@ -120,9 +120,7 @@ package struct ExplanationText {
     /// Returns the text printed next to a node's score, such as "not allowed: REASON". If several score contributions
     /// are listed below that line, REASON is left out because the list already shows it.
     private func verdict(_ candidate: Candidate) -> String {
-        guard candidate.terms.count > 1 else { return candidate.verdict }
-        for start in ["not allowed", "negative score"] where candidate.verdict.hasPrefix(start + ": ") { return start }
-        return candidate.verdict
+        (candidate.terms.count > 1 ? candidate.exclusion : nil) ?? candidate.verdict
     }
 
     private func amount(_ term: ScoreTerm) -> String { (term.amount > .zero ? "+" : "") + term.amount.description }

@@ -117,8 +117,9 @@ final class ConnectionTable {
     private func publish(_ event: ClusterEvent) {
         guard !readers.isEmpty else { return }
         let line = event.line
+        lazy var restricted = event.withoutOutput.line
         // The order does not matter, because subscribers are independent of each other.
-        for reader in readers.values { reader.sendEvent(reader.seesOutput ? line : event.withoutOutput.line) }
+        for reader in readers.values { reader.sendEvent(reader.seesOutput ? line : restricted) }
         if event.kind.concernsConfiguration {
             rights.configurationChanged()
             for reader in readers.values { reader.checkEventStreamAccess() }

@@ -21,7 +21,7 @@ enum InjectedFailure {
             throw ClientFailure(.notFound, "node \"\(name)\" is not a member of the cluster")
         }
         guard let history = cluster.document.history(of: resource, on: node),
-            let agent = AgentReference(recordedIn: history)
+            let agent = AgentReference(of: history)
         else { throw ClientFailure(.notFound, "resource \"\(resource)\" has no operation history on \(name)") }
         let lastCall = history.children.compactMap { $0["call-id"].flatMap { Int32($0) } }.max() ?? 0
         let request = OperationRequest(

@@ -133,7 +133,7 @@ struct ActionDispatcher: Sendable {
             let entry = context.document.history(of: name, on: place)
         {
             // The configured agent may have changed. The agent that started the resource must also stop it.
-            agent = AgentReference(recordedIn: entry) ?? agent
+            agent = AgentReference(of: entry) ?? agent
         }
         var request = OperationRequest(
             resource: name, agent: agent,

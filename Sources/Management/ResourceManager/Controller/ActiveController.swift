@@ -250,7 +250,7 @@ struct ActiveController: Sendable {
                 && runningAction($0.transitionKey, entry: $0) == nil
         }
         if !hasOthersInFlight {
-            reschedule(.soft, reason: "\(report.key) ended with \(report.outcome)", into: &effects)
+            reschedule(.soft, reason: "\(report.key) ended with \(report.result)", into: &effects)
         }
     }
 

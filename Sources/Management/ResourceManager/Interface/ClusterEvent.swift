@@ -35,8 +35,9 @@ package struct ClusterEvent: Sendable, Equatable {
         /// The DC has requested an operation, such as `web_start_0`.
         case actionStarted(operation: String, resource: String, node: String)
         /// An operation that the DC requested has completed. `resultCode` is the OCF exit code (0 for success, 7 for
-        /// not running, and so on), and `outcome` describes it.
-        case actionFinished(operation: String, resource: String, node: String, resultCode: Int, outcome: String)
+        /// not running, and so on), and `result` describes it. `exitReason` is from the agent, and may be empty.
+        case actionFinished(
+            operation: String, resource: String, node: String, resultCode: Int, result: String, exitReason: String)
         /// A recurring monitor returned an unexpected result.
         case resourceFailed(resource: String, node: String, resultCode: Int)
         case fencingRequested(target: String, action: String, reason: String)
@@ -69,20 +70,19 @@ extension ClusterEvent.Kind {
 extension ClusterEvent {
     /// The event for a client that has been answered with `ClientResponse.eventsWithoutOutput`.
     package var withoutOutput: ClusterEvent {
-        // An exit reason follows a result in parentheses (see `ActionReport.outcome`).
-        func cut(_ text: String) -> String { String(text.split(separator: " (", maxSplits: 1).first ?? "") }
         let visible: Kind =
             switch kind {
-            case .actionFinished(let operation, let resource, let node, let code, let outcome):
+            case .actionFinished(let operation, let resource, let node, let code, let result, _):
                 .actionFinished(
-                    operation: operation, resource: resource, node: node, resultCode: code, outcome: cut(outcome))
-            case .transitionAborted(let id, let reason): .transitionAborted(id: id, reason: cut(reason))
+                    operation: operation, resource: resource, node: node, resultCode: code, result: result,
+                    exitReason: "")
             case .schedulingFailed: .schedulingFailed(reason: "see the log")
             case .fencingFailed(let target, let action, let result):
                 .fencingFailed(target: target, action: action, result: result.withoutOutput)
             case .daemonStarted, .nodeJoined, .nodeLost, .nodeLeft, .membershipChanged, .ringFormed, .quorumChanged,
                 .controllerChanged, .configurationChanged, .configurationAdopted, .transitionComputed,
-                .transitionFinished, .actionStarted, .resourceFailed, .fencingRequested, .fencingStarted,
+                .transitionFinished, .transitionAborted, .actionStarted, .resourceFailed, .fencingRequested,
+                .fencingStarted,
                 .fencingSucceeded, .shutdownRequested, .outage:
                 kind
             }
@@ -189,10 +189,11 @@ extension ClusterEvent {
         case .schedulingFailed(let reason): [Field("reason", .text(reason))]
         case .actionStarted(let operation, let resource, let node):
             [Field("operation", .text(operation)), Field("resource", .text(resource)), Field("node", .text(node))]
-        case .actionFinished(let operation, let resource, let node, let code, let outcome):
+        case .actionFinished(let operation, let resource, let node, let code, let result, let reason):
             [
                 Field("operation", .text(operation)), Field("resource", .text(resource)), Field("node", .text(node)),
-                Field("code", .number(code)), Field("outcome", .text(outcome)),
+                Field("code", .number(code)),
+                Field("outcome", .text(reason.isEmpty ? result : "\(result) (\(reason))")),
             ]
         case .resourceFailed(let resource, let node, let code):
             [Field("resource", .text(resource)), Field("node", .text(node)), Field("code", .number(code))]

@@ -190,21 +190,22 @@ struct ActionReport: Equatable {
     }
 
     /// The result as text: `ok`, or a description of the failure.
-    var outcome: String {
-        let words: String =
-            switch status {
-            case .done, .error, .hardError, .fatalError: code.description
-            case .pending: "pending"
-            case .cancelled: "cancelled"
-            case .timedOut: "timed out"
-            case .notSupported: "not supported"
-            case .notInstalled: "not installed"
-            case .notConnected: "not connected"
-            case .invalid: "invalid"
-            case .noFenceDevice: "no fence device"
-            case .noSecrets: "no secrets"
-            }
-        return exitReason.isEmpty ? words : "\(words) (\(exitReason))"
+    var outcome: String { exitReason.isEmpty ? result : "\(result) (\(exitReason))" }
+
+    /// The outcome without the exit reason, which not every user may see.
+    var result: String {
+        switch status {
+        case .done, .error, .hardError, .fatalError: code.description
+        case .pending: "pending"
+        case .cancelled: "cancelled"
+        case .timedOut: "timed out"
+        case .notSupported: "not supported"
+        case .notInstalled: "not installed"
+        case .notConnected: "not connected"
+        case .invalid: "invalid"
+        case .noFenceDevice: "no fence device"
+        case .noSecrets: "no secrets"
+        }
     }
 }
 

@@ -5,9 +5,6 @@ extension WitnessSettings {
     /// The name under which the kernel lists `softdog`.
     package static let softdogIdentity = "Software Watchdog"
 
-    /// The text with which a node's refusal ends if its watchdog needs a longer timeout. The seconds follow it.
-    package static let longerTimeoutPhrase = "it needs a watchdog_timeout of "
-
     /// The lines of the section in corosync.conf. Default values are omitted.
     package var lines: [String] {
         var lines: [String]

@@ -101,7 +101,7 @@ struct WitnessService: Sendable {
             return "its changed witness settings take effect only when both nodes are running, or when it restarts"
         }
         let location = session.configuration.settings.location
-        return exchange.problem(at: now).map { "it cannot reach the witness \(location): \($0)" }
+        return exchange.problem(at: now).map { "it \(WitnessRefusal.unreachable) \(location): \($0)" }
             ?? session.problem(at: now)
     }
 

@@ -57,7 +57,8 @@ struct WatchdogCheck {
         }
         guard let supported else { throw unusable("accepts no timeout from \(wanted) s to 10 min") }
         guard supported == wanted else {
-            throw unusable("does not accept \(wanted) s: \(WitnessSettings.longerTimeoutPhrase)\(supported)")
+            throw unusable(
+                "does not accept \(wanted) s: \(WitnessRefusal.needsWatchdogTimeout(seconds: Int(supported)))")
         }
     }
 

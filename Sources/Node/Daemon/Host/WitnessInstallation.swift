@@ -66,7 +66,7 @@ struct WitnessInstallation {
         }
         let client = WitnessClient(witness, keyFile: keyFile)
         do { _ = try (try? client.exchange(.read)) ?? client.exchange(.read) } catch {
-            return "cannot reach the witness \(witness.location): \(error)"
+            return "\(WitnessRefusal.unreachable) \(witness.location): \(error)"
         }
         guard let lead = client.clockDifference, max(lead, .zero - lead) > clockTolerance else { return nil }
         return

@@ -17,7 +17,7 @@ struct SimulationCache {
 
     init(_ session: Session) {
         let directories = [
-            parentDirectory(of: NodeDirectory(root: session.root).socket), session.environment["XDG_RUNTIME_DIR"],
+            NodeDirectory(root: session.root).run, session.environment["XDG_RUNTIME_DIR"],
         ]
         path = directories.compactMap(\.self).first { directory in
             var status = stat()

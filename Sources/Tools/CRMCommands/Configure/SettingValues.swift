@@ -1,5 +1,6 @@
 internal import Agents
 internal import Basics
+internal import CIBReading
 internal import CRMSyntax
 internal import CommandSession
 internal import ToolSupport

@@ -66,12 +66,14 @@ package struct AgentChecks {
     /// An agent that is not installed on this node only causes a warning, because other nodes may have it.
     ///
     /// - Parameter isNode: Whether this host is a node, so that its systemd units and alert agents matter.
-    func problems(of draft: ConfigurationDraft, isNode: Bool = true) -> [String] {
-        var problems: [String] = []
+    func problems(of draft: ConfigurationDraft, isNode: Bool = true) -> [(id: String, message: String)] {
+        var problems: [(id: String, message: String)] = []
         for alert in draft.configuration.child("alerts")?.children("alert") ?? [] {
             let before = draft.base.configuration.child("alerts")?.children("alert").first { $0.id == alert.id }
             if alert["path"] == NoticeRecipient.path {
-                if alert != before { problems += notificationProblems(of: alert, in: draft) }
+                if alert != before {
+                    problems += notificationProblems(of: alert, in: draft).map { (alert.id ?? "", $0) }
+                }
                 continue
             }
             guard isNode, let id = alert.id, let path = alert["path"], !fileExists(path), before?["path"] != path else {
@@ -108,7 +110,9 @@ package struct AgentChecks {
             if let before, before["template"] == element["template"], before["type"] == element["type"] {
                 known = metadata.problems(of: before, id: id, agent, template)
             }
-            problems += metadata.problems(of: element, id: id, agent, template).filter { !known.contains($0) }
+            problems += metadata.problems(of: element, id: id, agent, template).filter { !known.contains($0) }.map {
+                (id, $0)
+            }
             let earlier = before.map { metadata.operationWarnings(of: $0, id: id, agent) } ?? []
             for warning in metadata.operationWarnings(of: element, id: id, agent) where !earlier.contains(warning) {
                 session.console.warnOnce(warning)
@@ -134,16 +138,6 @@ extension ConfigurationDraft {
                 "\(constraint.id ?? ""): \(constraint["rsc"] ?? "") may run with a read-only standby of \(database). "
                 + "To let an application follow the primary, use instead: \(programName) protect NAME --needs \(database)"
         }
-    }
-}
-
-extension AgentReference {
-    /// Reads the agent from a `primitive` or `template` element.
-    package init?(of element: XMLElement) {
-        guard let type = element["type"], let standard = element["class"].flatMap(AgentStandard.init) else {
-            return nil
-        }
-        self.init(standard, provider: element["provider"], type)
     }
 }
 

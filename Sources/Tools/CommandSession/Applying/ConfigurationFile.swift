@@ -1,6 +1,7 @@
 internal import Agents
 internal import Basics
 internal import CIB
+internal import CIBReading
 internal import CRMSyntax
 internal import ToolSupport
 internal import XMLTree
@@ -113,9 +114,8 @@ package struct ConfigurationFile {
         var checked = draft
         checked.configuration.withChild("resources") { $0.removeStandIns() }
         return found
-            + AgentChecks(session).problems(of: checked, isNode: isNode).map { message in
-                let line = lines[String(message.prefix { $0 != ":" })] ?? 0
-                return FileProblem(isError: !session.options.forces, line: line, message: message)
+            + AgentChecks(session).problems(of: checked, isNode: isNode).map { id, message in
+                FileProblem(isError: !session.options.forces, line: lines[id] ?? 0, message: message)
             }
     }
 

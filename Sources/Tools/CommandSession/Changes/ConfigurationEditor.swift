@@ -216,7 +216,7 @@ package struct ConfigurationEditor {
             case .error: errors.append(problem.message)
             }
         }
-        errors += AgentChecks(session).problems(of: draft)
+        errors += AgentChecks(session).problems(of: draft).map(\.message)
         guard !errors.isEmpty else { return }
         if session.options.forces {
             for error in errors { session.console.warning(error) }

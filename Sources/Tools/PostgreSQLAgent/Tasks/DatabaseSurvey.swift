@@ -72,9 +72,7 @@ package struct DatabaseSurvey {
         isRecoveringToTarget =
             directory.contains("recovery.signal")
             && (!data.isBackup
-                || ["", "_lsn", "_name", "_time", "_xid"].contains {
-                    (try? server.configured("recovery_target" + $0)) != ""
-                })
+                || ServerOptions.recoveryTargets.contains { (try? server.configured($0)) != "" })
         let control = try server.controlData()
         checkpoint = control.checkpoint ?? 0
         guard let nodeCount else { return }

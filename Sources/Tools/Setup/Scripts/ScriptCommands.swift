@@ -2,6 +2,7 @@ internal import APIClient
 internal import APIMessages
 internal import Agents
 internal import Basics
+internal import CIBReading
 internal import CRMCommands
 internal import CRMSyntax
 package import CommandSession

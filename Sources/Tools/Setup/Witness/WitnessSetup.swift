@@ -95,7 +95,7 @@ struct WitnessSetup {
                 unlink(pendingFile)
                 return
             } catch {
-                guard error.message.contains("cannot reach the witness") else { throw error }
+                guard WitnessRefusal(answers: error.message) == .unreachable else { throw error }
                 console.warning(error.message)
             }
         }
@@ -138,9 +138,9 @@ struct WitnessSetup {
     private mutating func changeFiles() throws(CommandFailure) {
         while true {
             do { return try send(.init(lines: witness.lines, key: HexText.bytes(key) ?? [])) } catch {
-                let needed = error.message.split(separator: WitnessSettings.longerTimeoutPhrase).dropFirst()
-                    .compactMap { Int($0.prefix(while: \.isNumber)) }.max()
-                guard let needed, .seconds(needed) > witness.watchdogTimeout ?? .zero else { throw error }
+                guard case .needsWatchdogTimeout(let needed) = WitnessRefusal(answers: error.message),
+                    .seconds(needed) > witness.watchdogTimeout ?? .zero
+                else { throw error }
                 witness.watchdogTimeout = .seconds(needed)
                 session.console.note("a watchdog needs a longer timeout, so trying watchdog_timeout: \(needed)")
             }

@@ -1,6 +1,7 @@
 internal import Agents
 internal import Basics
 internal import CIB
+internal import CIBReading
 internal import CRMCommands
 internal import CRMSyntax
 internal import CommandSession
