@@ -278,7 +278,8 @@ let tools = [
         ]),
     library("CRMSyntax", ["Basics", "CIB", "CIBReading", "ToolSupport", "XMLTree"]),
     library(
-        "Demonstration", ["APIClient", "APIMessages", "Basics", "CorosyncConf", "HTTPMessages", "JSONText", "Linux"]),
+        "Demonstration",
+        ["APIClient", "APIMessages", "Basics", "CorosyncConf", "HTTPMessages", "JSONText", "Linux", "ToolSupport"]),
     tests("Demonstration", ["APIClient", "JSONText"]),
     program(
         "lockstep",
@@ -299,7 +300,7 @@ let tools = [
             "CorosyncConf", "CRMCommands", "CRMSyntax", "Fencing", "Linux", "Scheduler", "StateStorage", "ToolSupport",
             "XMLTree",
         ]),
-    tests("PacemakerTools"),
+    tests("PacemakerTools", ["ToolSupport"]),
     library(
         "PostgreSQLAgent",
         [

@@ -1,4 +1,5 @@
 package import Basics
+package import CorosyncConf
 internal import Glibc
 internal import Kronosnet
 package import Linux
@@ -15,24 +16,24 @@ package final class KronosnetTransport: PacketTransport {
     var settings: TransportSettings
     let loop: EventLoop
     let receiver: Receiver
-    var engine: KronosnetProtocol
-    var keyring: Keyring
+    private var engine: KronosnetProtocol
+    private var keyring: Keyring
     var statistics = CryptoStatistics()
     /// One socket per local address, keyed by the address bytes.
-    var sockets: [[UInt8]: DatagramSocket] = [:]
+    private var sockets: [[UInt8]: DatagramSocket] = [:]
     /// The socket and remote address of each link. The two indices are the `peer` and `link` of a
     /// `KronosnetProtocol.LinkIndex`.
     var routes: [[Route]] = []
     /// The peers' IP addresses from the nodelist. With `block_unlisted_ips`, packets from any other address are
     /// dropped.
-    var listedAddresses: Set<Endpoint> = []
-    var complaints = LogRateLimiter()
+    private var listedAddresses: Set<Endpoint> = []
+    private var complaints = LogRateLimiter()
     /// The anti-replay counter in the last exit notice; `nil` if the links or the key have changed since.
-    var exitNoticeLap: UInt16?
+    private var exitNoticeLap: UInt16?
     private let fragments = FragmentBuffer()
     private let arrivals = ReceiveBuffers()
     private let opened = UnsafeMutableRawBufferPointer.allocate(byteCount: 65536, alignment: 64)
-    var effects: [KronosnetProtocol.Effect] = []
+    private var effects: [KronosnetProtocol.Effect] = []
     private var spare: [KronosnetProtocol.Effect] = []
     private var wake: (timer: TimerID, deadline: Instant)?
 
@@ -92,7 +93,7 @@ package final class KronosnetTransport: PacketTransport {
     }
 
     /// Rebuilds the routes and the allowed addresses from the settings. Every link must already have a socket.
-    func updateRoutes() {
+    private func updateRoutes() {
         routes = settings.peers.map { peer in
             peer.links.compactMap { link in
                 sockets[link.local.bytes].map { Route(socket: $0, remote: link.remote) }
@@ -268,7 +269,7 @@ package final class KronosnetTransport: PacketTransport {
 
     /// Performs the effects that `KronosnetProtocol` has queued. Some of them call the transport's event handler, which
     /// may in turn send packets or change settings.
-    func perform() {
+    private func perform() {
         while !effects.isEmpty {
             var batch = spare
             spare = []
@@ -303,7 +304,7 @@ package final class KronosnetTransport: PacketTransport {
 
     /// Sets the timer to the protocol's next deadline. It is postponed too: otherwise, every ping that is answered
     /// would still cost a wakeup for its timeout.
-    func scheduleWakeUp() {
+    private func scheduleWakeUp() {
         guard receiver.isOpen else { return }
         let now = Instant.now()
         let deadline = engine.deadline(now: now)
@@ -343,4 +344,219 @@ package final class KronosnetTransport: PacketTransport {
     }
 
     package func abandon() { close() }
+}
+
+// Handling of ICMP and local errors for sent packets.
+extension KronosnetTransport {
+    /// Reads and handles the errors queued on a socket.
+    ///
+    /// - Returns: the MTU that the kernel reported for a packet that was too large, or 0 if there was none.
+    @discardableResult func takeErrors(of socket: DatagramSocket) -> Int {
+        let now = Instant.now()
+        var limit = 0
+        for error in socket.takeErrors() {
+            switch error.code {
+            case EMSGSIZE where error.isLocal: limit = error.limit
+            case EMSGSIZE: pathMTUExceeded(error, now)
+            case ECONNREFUSED, EHOSTUNREACH, ENETUNREACH, EHOSTDOWN, ENETDOWN, ENONET:
+                engine.refused(error.destination.endpoint, now: now, into: &effects)
+            default: break
+            }
+        }
+        perform()
+        scheduleWakeUp()
+        return limit
+    }
+
+    /// Handles a router's report that the path MTU is smaller than the packet.
+    private func pathMTUExceeded(_ error: DatagramSocket.NetworkError, _ now: Instant) {
+        let destination = error.destination.endpoint
+        for (peer, links) in routes.enumerated() {
+            for (link, route) in links.enumerated() where route.remote.endpoint == destination {
+                engine.tooLarge(over: .init(peer: peer, link: link), limit: error.limit, now: now, into: &effects)
+            }
+        }
+    }
+}
+
+// MARK: - Reconfiguring
+
+// Reconfiguration at runtime.
+//
+// Nodes do not reload a changed configuration at the same moment, or even on the same day. So when a link's address,
+// port or number changes, the old link is kept alongside the new one. This node listens on both, and sends data over
+// the old link until the peer responds on the new one, which happens once the peer has reloaded too.
+extension KronosnetTransport {
+    package func reconfigure(_ changed: TransportSettings) -> [TransportFailure] {
+        var failures: [TransportFailure] = []
+        var changed = changed
+        for peer in changed.peers.indices {
+            changed.peers[peer].links.removeAll { link in
+                do throws(TransportFailure) { _ = try socket(at: link.local) } catch {
+                    failures.append(error)
+                    return true
+                }
+                return false
+            }
+        }
+        changed = changed.keepingLinks(of: settings)
+        if changed.protection != settings.protection {
+            do { try keyring.stage(changed.protection) } catch { failures.append(error) }
+        }
+        do {
+            let next = try changed.protocolSettings(keyring.cryptoOverhead)
+            engine.reconfigure(next, now: .now(), into: &effects)
+            settings = changed
+        } catch { failures.append(error) }
+        updateRoutes()
+        closeUnused()
+        for socket in sockets.values { socket.mark(settings.dscp) }
+        perform()
+        scheduleWakeUp()
+        return failures
+    }
+
+    /// Removes the links to `node` that are no longer configured. Call this once the newly configured links to that
+    /// node work.
+    private func removeOldLinks(to node: NodeID) {
+        guard let place = settings.peers.firstIndex(where: { $0.node == node }) else { return }
+        var changed = settings
+        changed.peers[place].links.removeAll(where: \.isUnconfigured)
+        guard changed != settings, let next = try? changed.protocolSettings(keyring.cryptoOverhead) else { return }
+        engine.reconfigure(next, now: .now(), into: &effects)
+        settings = changed
+        updateRoutes()
+        closeUnused()
+    }
+
+    private func closeUnused() {
+        let used = Set(settings.peers.flatMap(\.links).map(\.local.bytes))
+        for (address, socket) in sockets where !used.contains(address) {
+            loop.unwatch(socket.descriptor)
+            sockets[address] = nil
+        }
+    }
+
+    package func changeKeys(phase: UInt32) throws(TransportFailure) {
+        keyring.change(phase: phase)
+        exitNoticeLap = nil
+        engine.changeCryptoOverhead(keyring.cryptoOverhead, now: .now(), into: &effects)
+        perform()
+        scheduleWakeUp()
+    }
+}
+
+extension TransportSettings {
+    /// Returns a copy of these settings that also keeps the old links: those that are in `running` but no longer
+    /// configured. The old links are marked `isUnconfigured`.
+    func keepingLinks(of running: TransportSettings) -> TransportSettings {
+        var result = self
+        for index in result.peers.indices {
+            guard let known = running.peers.first(where: { $0.node == result.peers[index].node }) else { continue }
+            for var link in known.links where !result.peers[index].links.contains(where: link.hasSameEndpoints) {
+                link.isUnconfigured = true
+                result.peers[index].links.append(link)
+            }
+        }
+        return result
+    }
+
+    /// Converts these settings to the form that `KronosnetProtocol` takes, adding the given encryption overhead.
+    func protocolSettings(_ cryptoOverhead: CryptoOverhead) throws(TransportFailure) -> KronosnetProtocol.Settings {
+        var result = KronosnetProtocol.Settings(node: try Self.knetHostID(node))
+        for peer in peers {
+            result.peers.append(.init(node: try Self.knetHostID(peer.node), links: peer.links.map(\.parameters)))
+        }
+        result.linkMode = linkMode
+        result.silenceLimit = silenceLimit
+        result.cryptoOverhead = cryptoOverhead
+        result.pathInterval = max(.seconds(1), pathMTUInterval)
+        result.fixedMTU = mtu > 0 ? mtu : nil
+        return result
+    }
+}
+
+extension TransportSettings.Link {
+    fileprivate var parameters: LinkParameters {
+        var parameters = LinkParameters(
+            number: UInt8(clamping: number), local: local.endpoint, remote: remote.endpoint,
+            pingInterval: max(.milliseconds(1), pingInterval), pingTimeout: max(.milliseconds(1), pingTimeout))
+        parameters.priority = priority
+        parameters.lossyPingTimeout = lossyPingTimeout
+        parameters.idlePingInterval = idlePingInterval
+        parameters.pingPrecision = max(1, pingPrecision)
+        parameters.pongCount = max(1, pongCount)
+        parameters.isUnconfigured = isUnconfigured
+        return parameters
+    }
+}
+
+// MARK: - Statistics
+
+// Statistics.
+extension KronosnetTransport {
+    package func observeLinks() -> [LinkObservation] {
+        var observations: [LinkObservation] = []
+        for (peer, settings) in settings.peers.enumerated() {
+            for (place, link) in settings.links.enumerated() where !link.isUnconfigured {
+                guard let view = engine.view(of: .init(peer: peer, link: place)) else { continue }
+                observations.append(
+                    LinkObservation(
+                        node: settings.node, number: link.number, isEnabled: true, isConnected: view.isConnected,
+                        mtu: UInt32(clamping: view.mtu), latency: view.latency, source: link.local.addressBytes,
+                        destination: link.remote.addressBytes, counters: view.entries))
+            }
+        }
+        return observations
+    }
+
+    package func observeHandle() -> [ConfigurationMap.Entry] { statistics.entries }
+
+    package func resetCounters() {
+        engine.resetCounters()
+        statistics = CryptoStatistics()
+    }
+}
+
+extension KronosnetProtocol.LinkView {
+    /// The link statistics under Corosync's key names. The retry counters are always 0, because this transport never
+    /// retries.
+    fileprivate var entries: [ConfigurationMap.Entry] {
+        var entries: [ConfigurationMap.Entry] = [
+            .init(key: "enabled", value: .uint8(1)), .init(key: "connected", value: .uint8(isConnected ? 1 : 0)),
+            .init(key: "mtu", value: .uint32(UInt32(clamping: mtu))),
+        ]
+        func add(_ key: String, _ value: UInt64) { entries.append(.init(key: key, value: .uint64(value))) }
+        func add(_ key: String, _ value: UInt32) { entries.append(.init(key: key, value: .uint32(value))) }
+        let kinds = [
+            ("data", counters.data), ("ping", counters.ping), ("pong", counters.pong), ("pmtu", counters.path),
+        ]
+        for (name, kind) in kinds {
+            add("tx_\(name)_packets", kind.sent.packets)
+            add("rx_\(name)_packets", kind.received.packets)
+            add("tx_\(name)_bytes", kind.sent.bytes)
+            add("rx_\(name)_bytes", kind.received.bytes)
+        }
+        add("tx_total_packets", counters.sent.packets)
+        add("rx_total_packets", counters.received.packets)
+        add("tx_total_bytes", counters.sent.bytes)
+        add("rx_total_bytes", counters.received.bytes)
+        add("tx_total_errors", counters.errors)
+        add("rx_total_retries", 0 as UInt64)
+        for (name, kind) in [kinds[3], kinds[1], kinds[2], kinds[0]] {
+            add("tx_\(name)_errors", kind.errors)
+            add("tx_\(name)_retries", 0 as UInt32)
+        }
+        add("latency_min", counters.shortestLatency?.wholeMicroseconds ?? .max)
+        add("latency_max", counters.longestLatency.wholeMicroseconds)
+        add("latency_ave", latency.wholeMicroseconds)
+        add("latency_samples", latencySamples)
+        add("down_count", counters.downCount)
+        add("up_count", counters.upCount)
+        return entries
+    }
+}
+
+extension Duration {
+    fileprivate var wholeMicroseconds: UInt32 { UInt32(clamping: nanoseconds / 1000) }
 }

@@ -3,6 +3,7 @@ internal import APIMessages
 internal import Agents
 internal import Basics
 internal import CIB
+internal import CLinux
 internal import CorosyncConf
 internal import CorosyncIPC
 internal import CorosyncServices
@@ -12,6 +13,7 @@ internal import Glibc
 internal import Linux
 internal import LocalServers
 internal import Messaging
+internal import Replication
 internal import ResourceHost
 internal import ResourceManager
 internal import StateStorage
@@ -62,16 +64,16 @@ final class Node {
 
     var settings: NodeSettings
     /// The command-line options, which are needed again for a reload.
-    let options: DaemonOptions
+    private let options: DaemonOptions
     let log: Log
     let host: HostIdentity
     let loop: EventLoop
     /// The queue that reads and writes corosync.conf and the cluster key. The main thread must not block on the disk,
     /// because it serves the systemd watchdog and resets a fenced node.
-    let configurationDisk: WorkQueue
+    private let configurationDisk: WorkQueue
     let addresses: AddressGuard
     var messaging: MessagingHandle?
-    var manager: Mailbox<ManagerDriver.Message>?
+    private var manager: Mailbox<ManagerDriver.Message>?
     private(set) var ais: AISThread?
     private var stopAgents: (@Sendable () -> Void)?
     private var server: LocalServer?
@@ -80,12 +82,12 @@ final class Node {
     /// The members of the built-in ring. Corosync reloads its own node list.
     private var members: [NodeID] = []
     /// Settings that clients have changed since the configuration was last read.
-    var runtimeOverrides = RuntimeOverrides()
+    private var runtimeOverrides = RuntimeOverrides()
     private var failure: DaemonFailure?
     private var hangDetector: HangDetector?
     private var isEnding = false
     private(set) var isShutdownRequested = false
-    var serviceManager = ServiceManager()
+    private var serviceManager = ServiceManager()
 
     init(_ settings: NodeSettings, options: DaemonOptions, log: Log) throws(DaemonFailure) {
         self.settings = settings
@@ -385,5 +387,300 @@ final class Node {
         log.error("exiting immediately: \(reason)")
         log.close()
         _exit(DaemonFailure.Status.failure.rawValue)
+    }
+}
+
+extension Node {
+    /// Passes an event of the built-in messaging layer to the threads that it concerns.
+    static func deliver(
+        _ event: MessagingEvent, ais: Mailbox<AISDriver.Message>, manager: Mailbox<ManagerDriver.Message>?
+    ) {
+        switch event {
+        case .messageDelivered(let message) where message.group == .ais: ais.post(.event(.messaging(event)))
+        case .groupChanged(let change) where change.group == .ais: ais.post(.event(.messaging(event)))
+        case .quorumChanged:
+            manager?.post(.messaging(event))
+            ais.post(.event(.messaging(event)))
+        case .messageDelivered, .groupChanged, .flowControlChanged, .packetsUnreadable, .pacemakerNodesChanged,
+            .failureDetection:
+            manager?.post(.messaging(event))
+        }
+    }
+}
+
+extension MessagingEvent {
+    /// Whether the event is a reason to look at the carrier of this node's links. A suspicion comes well before fencing.
+    var mayFollowCarrierChange: Bool {
+        switch self {
+        case .failureDetection(.suspicionChanged), .failureDetection(.departed), .quorumChanged: true
+        default: false
+        }
+    }
+}
+
+// MARK: - Manager settings
+
+extension Node {
+    /// Builds the settings for the resource manager and its agents on this node, after ending the actions that
+    /// the previous daemon has left behind.
+    ///
+    /// - Parameter isNewCluster: Whether this host has never run with the stored CIB, if there is one.
+    private func managerSettings(inheriting journal: ActionJournal, isNewCluster: Bool) -> ManagerSettings {
+        let (cluster, name, root) = (settings.cluster, settings.local.name, settings.directory.root)
+        let directories = AgentSearchPaths.directories(cluster.lockstep)
+        let hasTools = AgentToolDirectory.make(settings.directory.agentTools)
+        if !hasTools {
+            log.warning(
+                "cannot provide crm_attribute and other tools to agents: the lockstep program is not installed "
+                    + "with lockstepd, or \(settings.directory.agentTools) is not writable")
+        }
+        let environment =
+            PacemakerEnvironment.present.inherited
+            + (hasTools ? AgentTools.environment(directory: settings.directory.agentTools) : [])
+        // Agents log to syslog themselves. `HA_LOGFILE` makes their messages appear in the daemon's log file as well.
+        let agentLog = Daemon.logSettings(settings).file.map { [AgentInvocation.Variable("HA_LOGFILE", $0)] } ?? []
+        var managerSettings = ManagerSettings(
+            member: GroupMember(node: settings.local.id, processID: UInt32(getpid())), nodeName: name,
+            nodes: Self.nodes(settings), clusterName: cluster.totem.clusterName, seed: UInt64.random(in: .min ... .max),
+            executor: ExecutorSettings(
+                nodeName: name, directories: directories, stateDirectory: settings.directory.agentState, root: root,
+                extraEnvironment: environment + agentLog),
+            fencer: FencerSettings(
+                nodeName: name, directories: directories, root: root, extraEnvironment: environment),
+            lastSchedule: SchedulerInputArchive(directory: settings.directory.schedulerInputs).lastNumber ?? 0)
+        managerSettings.watchdog = settings.watchdogLimits
+        managerSettings.host = host
+        let interrupted = journal.endInterruptedActions()
+        for action in interrupted.map(\.action) {
+            log.warning(
+                "the previous lockstepd ended during the \(action.operation) action of \(action.resource), which must now be stopped"
+            )
+        }
+        managerSettings.executor.commandProgram = AgentSearchPaths.commandProgram
+        managerSettings.executor.interruptedActions = interrupted
+        managerSettings.executor.inventory = Inventory(journal: journal.inventory(), isOfFormerCluster: isNewCluster)
+        managerSettings.replication.release = lockstepVersion
+        managerSettings.replication.memberTimeout = cluster.lockstep.memberTimeout
+        managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
+        managerSettings.startsInStandby = PacemakerEnvironment.present.startsInStandby
+        managerSettings.remotePort = PacemakerEnvironment.present.remotePort ?? managerSettings.remotePort
+        managerSettings.alertAccount = AlertAccount.present
+        return managerSettings
+    }
+}
+
+extension NodeSettings {
+    /// The timeouts for watchdog fencing, or `nil` without `watchdog_fencing` or a witness. Also `nil` with Corosync as the
+    /// messaging layer, because only the built-in one supports watchdog fencing.
+    var watchdogLimits: WatchdogLimits? {
+        if let times = cluster.witnessTimeouts {
+            return WatchdogLimits(timeout: times.watchdog, witnessTakeover: times.takeover)
+        }
+        guard transport != nil, let times = cluster.watchdogFencingTimeouts else { return nil }
+        return WatchdogLimits(
+            timeout: times.timeout, shortestSetting: times.shortestSetting, shortestWait: times.shortestWait)
+    }
+
+    /// Whether the other nodes rely on this node's watchdog.
+    var fencesByWatchdog: Bool { cluster.resources.fencesByWatchdog || cluster.witness != nil }
+
+    /// The path of a file that exists while the watchdog is armed, or `nil` if no other node relies on it.
+    var armedWatchdogMarker: String? { fencesByWatchdog ? directory.armedWatchdogMarker : nil }
+}
+
+// MARK: - Reloading
+
+// Configuration changes at run time, by reloading corosync.conf or through the configuration map.
+extension Node {
+    /// Reloads the configuration. If it is invalid, the running configuration stays in effect.
+    ///
+    /// - Parameters:
+    ///   - members: the nodes that must still be listed.
+    ///   - completion: called on the main thread once the new configuration has been applied or rejected.
+    func reload(requester: UInt64, keeping members: [NodeID] = [], completion: @escaping () -> Void = {}) {
+        let reply = loop.makeMailbox { [unowned self] (result: Result<NodeSettings, DaemonFailure>) in
+            finishReload(result, requester: requester)
+            completion()
+        }
+        configurationDisk.submit { [options, settings] in
+            reply.post(
+                Result { () throws(DaemonFailure) in
+                    let changed = try NodeSettings(options, running: settings)
+                    try changed.checkOwnAddresses(beyond: settings)
+                    try changed.checkListed(Self.nodes(settings).filter { members.contains($0.id) })
+                    return changed
+                })
+        }
+    }
+
+    private func finishReload(_ result: Result<NodeSettings, DaemonFailure>, requester: UInt64) {
+        do {
+            let changed = try result.get()
+            adopt(changed)
+            runtimeOverrides = RuntimeOverrides()
+            if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
+            manager?.post(
+                .configured(Self.nodes(changed), watchdog: changed.watchdogLimits, links: changed.linkAddresses))
+            ais?.reloaded(changed)
+            log.notice("\(changed.cluster.file) was reloaded, and the new configuration is in effect")
+        } catch {
+            log.error("reload failed, so the previous configuration stays in effect:")
+            for problem in error.description.split(separator: "\n") { log.error(String(problem)) }
+            messaging?.reloaded(.failure(error), requester)
+        }
+    }
+
+    /// Applies settings that clients have changed in the configuration map (cmap). They override corosync.conf.
+    func tune(_ changes: RuntimeOverrides) {
+        do {
+            let changed = try settings.tuned(by: changes)
+            adopt(changed)
+            messaging?.tuned(Self.reloaded(changed))
+            log.notice("a client changed settings at run time: \(changes.changes(since: runtimeOverrides))")
+            runtimeOverrides = changes
+        } catch {
+            log.error("rejected a client's cmap change:")
+            for problem in error.description.split(separator: "\n") { log.error(String(problem)) }
+            messaging?.tuned(nil)
+        }
+    }
+
+    /// Applies a cluster-wide change to this node's corosync.conf or cluster key file, and then reloads the
+    /// configuration. If the request is a dry run, nothing is changed.
+    func changeFiles(_ order: ClusterFileRequest) {
+        let reply = loop.makeMailbox { [unowned self] (refusal: String?) in
+            if let refusal { log.error("cannot update corosync.conf or the key on this node: \(refusal)") }
+            let answer: () -> Void = { [manager] in manager?.post(.filesChanged(order, refusal: refusal)) }
+            if refusal == nil, !order.isDryRun { reload(requester: 0, completion: answer) } else { answer() }
+        }
+        configurationDisk.submit { [settings, log] in
+            do {
+                let (path, content, isKey) = try Self.file(changedBy: order.change, settings)
+                if case .setWitness(let witness?) = order.change.step {
+                    try WitnessInstallation(settings).install(witness, in: content, isDryRun: order.isDryRun)
+                }
+                if order.isDryRun {
+                    // Checks that the file could be written.
+                    try File.replace(
+                        path + ".rehearsal", with: content, permissions: .preserved(orNew: 0o600, isSecret: true))
+                    unlink(path + ".rehearsal")
+                } else {
+                    try File.replace(path, with: content, permissions: .preserved(orNew: 0o400, isSecret: isKey))
+                    // The file has changed, so nothing may prevent the reload.
+                    do { try WitnessInstallation(settings).cleanUp(after: order.change.step) } catch {
+                        log.warning("cannot delete a file of the witness, which is no longer needed: \(error)")
+                    }
+                }
+                reply.post(nil)
+            } catch { reply.post("\(error)") }
+        }
+    }
+
+    /// Returns the file that a change affects, and its new content.
+    private static func file(
+        changedBy change: ClusterFileChange, _ settings: NodeSettings
+    ) throws -> (path: String, content: [UInt8], isKey: Bool) {
+        let file = settings.cluster.file
+        guard settings.transport != nil else {
+            throw ClusterFileFailure(
+                "this cluster uses Corosync for messaging. Edit \(file) on all nodes, then run: corosync-cfgtool -R")
+        }
+        if case .setAddresses(let node, let addresses) = change.step, node.id == settings.local.id {
+            let own = Set(LocalHost.addresses)
+            let missing = addresses.filter { !own.contains($0) && own.isDisjoint(with: LocalHost.addresses(of: $0)) }
+            guard missing.isEmpty else {
+                throw ClusterFileFailure(
+                    "no local interface has \(missing.joined(separator: ", ")): add the new address first, and keep the current one"
+                )
+            }
+        }
+        let text = try File.readText(file, limit: NodeSettings.configurationLimit)
+        let content = try ClusterSettings.text(text, file: file, after: change)
+        if case .setKey(let key) = change.step { return (try settings.pathForNewKey(), key, true) }
+        return (file, Array(content.utf8), false)
+    }
+
+    private func adopt(_ changed: NodeSettings) {
+        for warning in changed.warnings where !settings.warnings.contains(warning) { log.warning(warning) }
+        for refusal in changed.changesNeedingRestart { log.warning(refusal.description) }
+        settings = changed
+        let logSettings = Daemon.logSettings(changed)
+        log.change(logSettings)
+        lockstep_log_crashes_to(logSettings.file)
+        addresses.protect(changed.linkAddresses)
+    }
+
+    /// Returns the new settings for the built-in messaging layer, or `nil` if the node runs on Corosync.
+    private static func reloaded(_ settings: NodeSettings) -> MessagingDriver.Reloaded? {
+        settings.transport.map {
+            .init(
+                cluster: settings.cluster, transport: $0, map: map(settings, isInitial: false),
+                keptKeys: Set(settings.changesNeedingRestart.map(\.key)))
+        }
+    }
+
+    static func nodes(_ settings: NodeSettings) -> [NamedNode] {
+        settings.cluster.nodes.map { NamedNode(id: $0.id, name: $0.name) }
+    }
+
+    /// Builds the configuration map (cmap) for the settings.
+    static func map(_ settings: NodeSettings, isInitial: Bool) -> ConfigurationMap {
+        let cluster = settings.cluster
+        let access = AccessList(users: cluster.lockstep.allowedUsers, groups: cluster.lockstep.allowedGroups)
+        let (users, groups) = (access.users.sorted(), access.groups.sorted())
+        return isInitial
+            ? .initial(cluster, text: settings.text, localNode: settings.local.id, users: users, groups: groups)
+            : .configuration(cluster, text: settings.text, localNode: settings.local.id, users: users, groups: groups)
+    }
+}
+
+extension NodeSettings {
+    /// Dropping the links to a member would split the cluster, and get a healthy node fenced.
+    fileprivate func checkListed(_ members: [NamedNode]) throws(DaemonFailure) {
+        guard let lost = members.first(where: { member in !cluster.nodes.contains { $0.id == member.id } }) else {
+            return
+        }
+        throw DaemonFailure(
+            .configuration,
+            "\(cluster.file) no longer lists \(lost.name) (nodeid \(lost.id)), which is still a member. Stop it first, or "
+                + "restore the file and run: crm cluster remove \(lost.name)")
+    }
+}
+
+// Status and liveness notifications to the service manager (systemd).
+extension Node {
+    /// How long the node waits for its first ring before it reports readiness anyway, so that dependent units can
+    /// start.
+    private static let readinessTimeout: Duration = .seconds(30)
+
+    private func beginReporting(to own: Mailbox<Message>) {
+        _ = loop.schedule(after: Self.readinessTimeout) { [unowned self] in
+            if !serviceManager.hasJoinedRing { serviceManager.reportReady("Waiting for the first cluster membership") }
+        }
+        checkThreadLiveness(own)
+    }
+
+    func report(ring: String) {
+        serviceManager.hasJoinedRing = true
+        if !isShutdownRequested { serviceManager.reportReady(ring) }
+    }
+
+    /// Pings the messaging thread, the resource manager thread and the agent thread, and sends the systemd watchdog
+    /// keep-alive once all have replied. Otherwise a hung thread could leave resources running unmanaged.
+    private func checkThreadLiveness(_ own: Mailbox<Message>) {
+        guard let watchdogTimeout = serviceManager.watchdogTimeout else { return }
+        if serviceManager.awaitedAnswers == 0 {
+            serviceManager.sendKeepAlive()
+            let answer: @Sendable () -> Void = { own.post(.threadAnswered) }
+            if let messaging {
+                serviceManager.awaitedAnswers += 1
+                messaging.call(answer)
+            }
+            if let manager {
+                serviceManager.awaitedAnswers += 1
+                manager.post(.livenessCheck(answer))
+            }
+        }
+        _ = loop.schedule(after: watchdogTimeout / 4) { [unowned self] in checkThreadLiveness(own) }
     }
 }

@@ -24,6 +24,11 @@ import Testing
         #expect(try occurrences(of: pattern, outside: ["Ground"]) == [])
     }
 
+    /// New behavior belongs to one of the session's parts, or to the command that needs it.
+    @Test func sessionHasNoExtensions() throws {
+        #expect(try occurrences(of: #"^extension Session\b"#, outside: []) == [])
+    }
+
     /// Other layers use `FailureAttribute`. The test tools spell the names out, so that they check it independently.
     @Test func failureAttributeNamesAreHardCodedOnlyInTheLowestLayer() throws {
         #expect(try occurrences(of: #""(fail-count|last-failure)-"#, outside: ["Ground", "Laboratory"]) == [])
