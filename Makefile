@@ -167,8 +167,8 @@ test-machines: package ## follow the guides on machines with their own kernel, a
 	@tools/packages machines
 	@Tests/machines/run $(ONLY)
 
-test-recorded: build debug-build | $(RESULTS) ## run the tests that need recorded cases, which are not in this repository; CASES=DIRECTORY
-	@test -d "$(CASES)/scheduler-cases" || { echo "Set CASES to the directory that contains scheduler-cases, field-cases and bin."; exit 64; }
+test-recorded: build debug-build | $(RESULTS) ## run the scheduler on Pacemaker's public regression cases; CASES=DIRECTORY
+	@test -d "$(CASES)/xml" || { echo "Set CASES to the directory cts/scheduler in Pacemaker's sources."; exit 64; }
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(PYTEST) -m recorded Tests/integration
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(UNIT_TESTS) InCases '$(HOST_TESTS)'
 	@LOCKSTEP_CASES=$(abspath $(CASES)) $(BIN)/lockstep-slow-tests --filter InCases

@@ -4,8 +4,8 @@
 # pytest: recorded timeout=7200
 # shellcheck source-path=SCRIPTDIR source=library.sh
 . "$(dirname "$0")/library.sh"
-need_cases scheduler-cases/xml
-cases=$LOCKSTEP_CASES/scheduler-cases/xml
+cases=${LOCKSTEP_CASES:-/nonexistent}/xml
+[ -d "$cases" ] || skip "there are no cases; run: make test-recorded CASES=DIRECTORY"
 need python3
 
 check() {

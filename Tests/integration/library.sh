@@ -45,9 +45,6 @@ need() {
     done
 }
 
-# need_cases PATH: skips the test unless PATH exists in $LOCKSTEP_CASES, the directory of recorded cases.
-need_cases() { [ -e "${LOCKSTEP_CASES:-/nonexistent}/$1" ] || skip "$1 was not found; run: make test-recorded CASES=DIRECTORY"; }
-
 # with_mirror COMMAND...: runs a command in the host's network, where it can download packages.
 with_mirror() { if [ -e $host_network ]; then nsenter --net=$host_network "$@"; else "$@"; fi; }
 

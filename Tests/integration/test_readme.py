@@ -1,5 +1,8 @@
-"""The README's quick start, with an application of the user's own."""
-from harness import guides
+"""The README's quick start, with an application of the user's own, and the example that it links to."""
+import re
+import subprocess
+
+from harness import BINARIES, REPOSITORY, guides
 from harness.lab import SERVICE_ADDRESS, eventually
 
 UNIT = "[Service]\nRuntimeDirectory=myapp\nExecStartPre=touch /run/myapp/health\nExecStart=/usr/bin/python3 -m http.server -d /run/myapp 8080\n"
@@ -17,3 +20,12 @@ def test_quick_start_protects_an_application_against_a_power_loss(pair):
     active, other = sorted(pair.hosts, key=lambda host: not host.is_active("myapp"))
     active.power_off()
     eventually(lambda: other.run("curl", "-sf", f"http://{SERVICE_ADDRESS}:8080/health").returncode == 0, "the application to answer again")
+
+
+def test_example_loads_an_xml_cib_and_moves_its_server():
+    _, *lines = [command for _, command in guides.commands("examples/web-pair/README.md")]
+    script = "\n".join(lines).replace("$PWD/.build/release", BINARIES)
+    with open("/tmp/output", "w+", encoding="utf-8") as output:
+        subprocess.run(["bash", "-ec", script], cwd=REPOSITORY, stdout=output, check=True)
+        output.seek(0)
+        assert re.findall(r"Served by (n\d)", output.read()) == ["n1", "n2"]

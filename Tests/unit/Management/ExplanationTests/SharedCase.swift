@@ -7,7 +7,7 @@ import XMLTree
 /// directory in `LOCKSTEP_CASES` and runs the tests whose names end in `InCases`.
 enum SharedCase {
     private static let root = ProcessInfo.processInfo.environment["LOCKSTEP_CASES"]
-    private static let directory = (root ?? "") + "/scheduler-cases/xml"
+    private static let directory = (root ?? "") + "/xml"
 
     static var isAvailable: Bool { root != nil }
 
