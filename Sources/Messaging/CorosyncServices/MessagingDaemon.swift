@@ -43,14 +43,15 @@ package struct MessagingDaemon: Sendable {
         /// then.
         package var keptKeys: Set<String>
         package var ring: RingSettings
-        package var quorum: QuorumRules
+        package var quorum: VoteQuorumSettings
         package var version: UInt64
         /// How long the node keeps pinging its watchdog after quorum was last confirmed; `nil` if `watchdog_fencing` is
         /// off.
         package var watchdogGrace: Duration?
 
         package init(
-            map: ConfigurationMap, keptKeys: Set<String> = [], ring: RingSettings, quorum: QuorumRules, version: UInt64
+            map: ConfigurationMap, keptKeys: Set<String> = [], ring: RingSettings, quorum: VoteQuorumSettings,
+            version: UInt64
         ) {
             self.map = map
             self.keptKeys = keptKeys

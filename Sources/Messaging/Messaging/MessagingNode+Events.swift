@@ -44,7 +44,7 @@ extension MessagingNode {
         /// the request is allowed.
         case quorumDeviceRequested(QuorumDeviceRequest)
         /// The quorum settings were reloaded.
-        case quorumRulesChanged(QuorumRules)
+        case quorumRulesChanged(VoteQuorumSettings)
         case witnessUpdated(WitnessUpdate)
         /// Asks this node to leave the ring. It may first have to notify the other nodes; a second request skips that
         /// wait. Once `hasLeft` is true, nothing more is sent or delivered.
@@ -88,7 +88,7 @@ extension MessagingNode {
         /// Asks the caller to write this ring sequence number to disk, and then to send the event `ringSequenceStored`.
         /// A starting node waits for the first write.
         case storeRingSequence(UInt64)
-        /// Stores these expected votes for the next start (`QuorumRules.trackedExpectedVotes`).
+        /// Stores these expected votes for the next start (`VoteQuorumSettings.trackedExpectedVotes`).
         case storeExpectedVotes(UInt32)
         /// Delivers a cfg service message, such as a reload or shutdown request, from the node `from`. All nodes
         /// deliver these messages in the same order.

@@ -52,7 +52,7 @@ package struct MessagingNode: Sendable {
     ///   - ring: the ring settings, in which `node` is this node.
     ///   - quorum: the quorum rules, which are the same on all nodes except for this node's votes.
     ///   - configurationVersion: the `config_version` of the configuration; 0 if it has none.
-    package init(ring settings: RingSettings, quorum rules: QuorumRules, configurationVersion: UInt64 = 0) {
+    package init(ring settings: RingSettings, quorum rules: VoteQuorumSettings, configurationVersion: UInt64 = 0) {
         // The stored number itself may be that of a ring which the previous run formed while its disk was hanging.
         let alone = RingID(representative: settings.node, sequence: settings.storedRingSequence &+ 1)
         localNode = settings.node

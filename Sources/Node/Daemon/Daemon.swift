@@ -26,7 +26,7 @@ package enum Daemon {
                 lockstep_log_crashes_to(options.worker.log)
                 return WorkerProgram.run(inputDirectory: options.worker.inputDirectory)
             case .exitNotifier: ExitNotifier.run()
-            case .checkWorker: return CheckProgram.run()
+            case .checkWorker: return URLCheckProgram.run()
             case .check: try check(options)
             case .run: return try run(options)
             }

@@ -87,7 +87,7 @@ final class Node {
     private var hangDetector: HangDetector?
     private var isEnding = false
     private(set) var isShutdownRequested = false
-    private var serviceManager = ServiceManager()
+    private var serviceManager = SystemdNotifier()
 
     init(_ settings: NodeSettings, options: DaemonOptions, log: Log) throws(DaemonFailure) {
         self.settings = settings

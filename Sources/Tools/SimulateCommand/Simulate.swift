@@ -118,7 +118,7 @@ private struct SimulationRun {
     ) throws(SimulatedCIB.Failure) -> ExitCode {
         space(&output)
         if !output.isQuiet { output.begin("Executing Cluster Transition", XMLElement("transition")) }
-        var transition = TransitionRun(
+        var transition = SimulatedTransition(
             result.graph, cib: cib, recordedNames: result.recordedNames, failures: options.failingOperations,
             time: realTime)
         let isComplete = try transition.execute(&output)

@@ -110,8 +110,8 @@ extension SimulatedCluster {
         return settings
     }
 
-    func quorumRules(_ node: Int) -> QuorumRules {
-        if let file = nodes[node].file { return QuorumRules(file.settings, localNode: nodes[node].id) }
+    func quorumRules(_ node: Int) -> VoteQuorumSettings {
+        if let file = nodes[node].file { return VoteQuorumSettings(file.settings, localNode: nodes[node].id) }
         var rules = votes.rules(
             node: node, waitsForAll: waitsForAll, storedExpectedVotes: nodes[node].storedExpectedVotes)
         if options.selfTest == .miscountVotes, node == 0 {

@@ -43,8 +43,8 @@ struct SimulatedVotes {
 
     var total: UInt32 { votes.reduce(0, +) }
 
-    func rules(node: Int, waitsForAll: Bool, storedExpectedVotes: UInt32) -> QuorumRules {
-        var rules = QuorumRules(expectedVotes: total + (device?.votes ?? 0))
+    func rules(node: Int, waitsForAll: Bool, storedExpectedVotes: UInt32) -> VoteQuorumSettings {
+        var rules = VoteQuorumSettings(expectedVotes: total + (device?.votes ?? 0))
         rules.device = device
         rules.votes = votes[node]
         rules.isTwoNode = isTwoNode

@@ -103,7 +103,7 @@ private final class DamagedChannel: ServiceChannel {
         var map = ConfigurationMap()
         map.put("totem.token", .uint32(1000))
         map.put("totem.cluster_name", .string("fuzz"))
-        let messaging = MessagingNode(ring: ring, quorum: QuorumRules(expectedVotes: 2))
+        let messaging = MessagingNode(ring: ring, quorum: VoteQuorumSettings(expectedVotes: 2))
         daemon = MessagingDaemon(messaging, localNode: node, daemonProcessID: 1, map: map)
         apply(.messaging(.started))
     }

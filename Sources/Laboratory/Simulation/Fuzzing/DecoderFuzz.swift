@@ -43,7 +43,7 @@ struct DecoderFuzz {
         for node in Self.nodes {
             var ring = RingSettings(node: node, peers: Self.nodes.filter { $0 != node }, reportsReachability: false)
             ring.packetSizeLimit = generator.chance(0.5) ? 1500 : 65535
-            let messaging = MessagingNode(ring: ring, quorum: QuorumRules(expectedVotes: 2))
+            let messaging = MessagingNode(ring: ring, quorum: VoteQuorumSettings(expectedVotes: 2))
             var map = ConfigurationMap()
             map.put(SelfMonitoringSettings.deviceKey, .string("/dev/watchdog"))
             daemons.append(

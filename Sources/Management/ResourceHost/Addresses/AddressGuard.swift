@@ -37,13 +37,13 @@ package final class AddressGuard: Sendable {
 
     /// Sets the addresses of this node's cluster links, which no resource can adopt. Host names are ignored.
     package func protect(_ addresses: [String]) {
-        linkAddresses.withLock { $0 = Set(addresses.compactMap(AddressOperation.canonical)) }
+        linkAddresses.withLock { $0 = Set(addresses.compactMap(AddressAgentCall.canonical)) }
     }
 
     func isLinkAddress(_ address: String) -> Bool { linkAddresses.withLock { $0.contains(address) } }
 
     /// Call this just before the agent runs. It may block.
-    package func willRun(_ operation: AddressOperation) {
+    package func willRun(_ operation: AddressAgentCall) {
         guard operation.action == .start else { return }
         let present = try? KernelAddresses(namespace: operation.namespace).assignments(of: operation.address)
         beforeStart.withLock { $0[operation.resource] = present }
@@ -52,7 +52,7 @@ package final class AddressGuard: Sendable {
     /// Passes the agent's outcome to `completion`, on another thread. The outcome becomes a failure if it says that the
     /// resource is stopped although its address is still assigned.
     package func check(
-        _ outcome: AgentOutcome, of operation: AddressOperation, completion: @escaping @Sendable (AgentOutcome) -> Void
+        _ outcome: AgentOutcome, of operation: AddressAgentCall, completion: @escaping @Sendable (AgentOutcome) -> Void
     ) {
         queue.submit { [self] in
             state.withLock { state in
@@ -69,7 +69,7 @@ package final class AddressGuard: Sendable {
     }
 
     /// Updates the ledger, and finishes an incomplete stop. Returns why the operation must fail, if it must.
-    private func objection(to ending: AgentOutcome.Ending, of operation: AddressOperation, _ state: inout State)
+    private func objection(to ending: AgentOutcome.Ending, of operation: AddressAgentCall, _ state: inout State)
         -> String?
     {
         let (resource, isSuccess) = (operation.resource, ending == .exited(ResultCode.ok.rawValue))
@@ -118,7 +118,7 @@ package final class AddressGuard: Sendable {
     }
 
     /// Removes the addresses that a stop has left. Returns why that failed, if it did.
-    private func remove(_ left: [PresentAddress], of operation: AddressOperation, from ledger: inout AddressLedger)
+    private func remove(_ left: [PresentAddress], of operation: AddressAgentCall, from ledger: inout AddressLedger)
         -> String?
     {
         for address in left {

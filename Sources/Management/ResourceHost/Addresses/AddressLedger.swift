@@ -6,18 +6,18 @@ struct AddressLedger: Sendable, Equatable {
     private var owned: [String: Set<AssignedAddress>] = [:]
 
     /// Returns those of the present assignments that belong to a resource.
-    func assignments(of operation: AddressOperation, among present: [PresentAddress]) -> [PresentAddress] {
+    func assignments(of operation: AddressAgentCall, among present: [PresentAddress]) -> [PresentAddress] {
         present.filter { owned[operation.resource]?.contains($0.assignment) == true }
     }
 
     /// Forgets the resource's assignments that are gone, so that it does not own one that an administrator adds later.
-    mutating func keep(_ present: [PresentAddress], of operation: AddressOperation) {
+    mutating func keep(_ present: [PresentAddress], of operation: AddressAgentCall) {
         let remaining = assignments(of: operation, among: present).map(\.assignment)
         owned[operation.resource] = remaining.isEmpty ? nil : Set(remaining)
     }
 
     /// Records a start, even a failed one, with the assignments of its address before and after it.
-    mutating func started(_ operation: AddressOperation, before: [PresentAddress], after: [PresentAddress]) {
+    mutating func started(_ operation: AddressAgentCall, before: [PresentAddress], after: [PresentAddress]) {
         for new in candidates(of: operation, among: after)
         where !before.contains(where: { $0.assignment == new.assignment }) {
             // The assignment is new, so any other record of it is out of date.
@@ -27,13 +27,13 @@ struct AddressLedger: Sendable, Equatable {
     }
 
     /// Records that the agent considers the resource running.
-    mutating func foundRunning(_ operation: AddressOperation, present: [PresentAddress]) {
+    mutating func foundRunning(_ operation: AddressAgentCall, present: [PresentAddress]) {
         let candidates = candidates(of: operation, among: present)
         guard owned[operation.resource] == nil, candidates.count == 1, !candidates[0].isFirst else { return }
         owned[operation.resource] = [candidates[0].assignment]
     }
 
-    private func candidates(of operation: AddressOperation, among present: [PresentAddress]) -> [PresentAddress] {
+    private func candidates(of operation: AddressAgentCall, among present: [PresentAddress]) -> [PresentAddress] {
         present.filter { $0.link == operation.link ?? $0.link }
     }
 }

@@ -44,7 +44,7 @@ package struct VoteQuorum: Sendable {
     }
 
     let localNode: NodeID
-    var rules: QuorumRules
+    var rules: VoteQuorumSettings
     package internal(set) var ring: RingID
     var members: [NodeID]
     /// All nodes ever seen, including this one, sorted by ID.
@@ -71,7 +71,7 @@ package struct VoteQuorum: Sendable {
     private var isShrinkDue = false
     var effects: [Effect] = []
 
-    package init(localNode: NodeID, rules: QuorumRules, ring: RingID) {
+    package init(localNode: NodeID, rules: VoteQuorumSettings, ring: RingID) {
         self.localNode = localNode
         self.rules = rules
         self.ring = ring
@@ -427,7 +427,7 @@ extension VoteQuorum {
     }
 
     /// Applies the reloaded settings that can change at runtime, and announces them to the other nodes.
-    mutating func rulesChanged(_ new: QuorumRules) -> [Effect] {
+    mutating func rulesChanged(_ new: VoteQuorumSettings) -> [Effect] {
         guard rules.isEnabled else { return [] }
         let fixed = rules.fixedSettings(thatDifferFrom: new)
         let own = voters.first { $0.node == localNode }

@@ -104,7 +104,7 @@ extension VoteSimulation {
     package mutating func start(_ id: NodeID, in partition: Int) throws(VoteSimulationFailure) {
         if let present = self.partition(of: id) { throw .alreadyUp(id, partition: present) }
         guard nodes.count < Self.nodeLimit else { throw .tooManyNodes }
-        var rules = QuorumRules(settings, localNode: id, trackedExpectedVotes: trackedExpectedVotes[id] ?? 0)
+        var rules = VoteQuorumSettings(settings, localNode: id, trackedExpectedVotes: trackedExpectedVotes[id] ?? 0)
         if settings.node(id) == nil, let first = settings.nodes.min(by: { $0.line < $1.line }) {
             rules.votes = UInt32(clamping: first.votes)
         }

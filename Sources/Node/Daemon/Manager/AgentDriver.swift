@@ -75,9 +75,9 @@ final class AgentDriver {
         [unowned self] in
         finish($0, $1)
     }
-    private lazy var checks = CheckWorker<AgentRun>(loop: loop, log: log, completion: callbacks.finished)
+    private lazy var checks = URLCheckWorker<AgentRun>(loop: loop, log: log, completion: callbacks.finished)
     private var revealed: [AgentRun: RevealedValues] = [:]
-    private var addressOperations: [AgentRun: AddressOperation] = [:]
+    private var addressOperations: [AgentRun: AddressAgentCall] = [:]
     /// The secrets that are already in use, but could not be written to disk and are waiting for a retry. The key is
     /// the secret's `description`.
     private var unwritten: [String: Secret] = [:]
@@ -134,7 +134,7 @@ final class AgentDriver {
         guard !ending.hasBegun else { return }
         let values = invocation.secretsResource.map { _ in RevealedValues() }
         revealed[run] = values
-        let addressOperation = AddressOperation(invocation)
+        let addressOperation = AddressAgentCall(invocation)
         addressOperations[run] = addressOperation
         let prepare: AgentPreparation = { [secrets, addresses, ending] invocation in
             if let addressOperation { addresses.willRun(addressOperation) }

@@ -17,7 +17,7 @@ extension MessagingDriver {
         case safeRequests([MessagingRequest])
         case checkAccess(user: UInt32, group: UInt32, @Sendable (Bool) -> Void)
         case quorumChange(QuorumChange)
-        case quorumRulesChanged(QuorumRules)
+        case quorumRulesChanged(VoteQuorumSettings)
         case ringSequenceStored(UInt64)
         /// A cluster-wide administrative request, such as a reload.
         case administer(CfgMessage)

@@ -82,7 +82,7 @@ final class MessagingDriver {
             ring: RingSettings(
                 settings, localNode: localNode, storedRingSequence: stored.ringSequence,
                 packetSizeLimit: TransportSettings.packetLimit),
-            quorum: QuorumRules(settings, localNode: localNode, trackedExpectedVotes: stored.expectedVotes),
+            quorum: VoteQuorumSettings(settings, localNode: localNode, trackedExpectedVotes: stored.expectedVotes),
             configurationVersion: settings.totem.configVersion)
         daemon = MessagingDaemon(
             node, localNode: localNode, daemonProcessID: roles.processID, map: map,
@@ -506,7 +506,8 @@ extension MessagingDriver {
             packetSizeLimit: TransportSettings.packetLimit)
         var rest = MessagingDaemon.Reloaded(
             map: changed.map, keptKeys: changed.keptKeys, ring: ring,
-            quorum: QuorumRules(changed.cluster, localNode: localNode), version: changed.cluster.totem.configVersion)
+            quorum: VoteQuorumSettings(changed.cluster, localNode: localNode),
+            version: changed.cluster.totem.configVersion)
         rest.watchdogGrace = changed.cluster.watchdogFencingTimeouts?.grace
         return (rest, complaints.first)
     }

@@ -34,7 +34,7 @@ package struct DryRunCluster: Sendable {
             for action in plan.graph.actions where action.operation == "stonith" {
                 if let node = action.node, unfenceable.contains(node) { notFenced.insert(node) }
             }
-            var run = TransitionRun(
+            var run = SimulatedTransition(
                 plan.graph, cib: SimulatedCIB(input.cib), recordedNames: plan.recordedNames, failures: [],
                 time: input.now.seconds)
             run.unfenceable = unfenceable

@@ -4,17 +4,17 @@ import Testing
 @testable import ResourceHost
 
 private func operation(_ parameters: [String: String], type: String = "IPaddr2", resource: String = "vip")
-    -> AddressOperation?
+    -> AddressAgentCall?
 {
     let variables = parameters.map { AgentInvocation.Variable("OCF_RESKEY_" + $0.key, $0.value) }
-    return AddressOperation(
+    return AddressAgentCall(
         AgentInvocation(
             executables: [], arguments: ["stop"],
             environment: variables + [.init("OCF_RESOURCE_TYPE", type), .init("OCF_RESOURCE_INSTANCE", resource)],
             timeout: .seconds(1)))
 }
 
-@Suite struct AddressOperationTests {
+@Suite struct AddressAgentCallTests {
     @Test func addressIsSpelledAsTheKernelListsIt() {
         #expect(operation(["ipv6addr": "FD00:0:0::05/64"], type: "IPv6addr")?.address == "fd00::5")
     }
@@ -42,7 +42,7 @@ private func operation(_ parameters: [String: String], type: String = "IPaddr2",
             isFirst: isFirst)
     }
 
-    private func links(_ operation: AddressOperation) -> [String] {
+    private func links(_ operation: AddressAgentCall) -> [String] {
         AddressLedger(text: ledger.text).assignments(of: operation, among: [present(on: 1), present(on: 2)]).map(\.link)
     }
 

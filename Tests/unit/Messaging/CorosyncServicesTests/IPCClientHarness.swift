@@ -17,7 +17,7 @@ struct IPCClientHarness {
 
     init() {
         let settings = RingSettings(node: Self.localNode, peers: [], reportsReachability: false)
-        var rules = QuorumRules(expectedVotes: 1)
+        var rules = VoteQuorumSettings(expectedVotes: 1)
         rules.votes = 1
         daemon = MessagingDaemon(
             MessagingNode(ring: settings, quorum: rules), localNode: Self.localNode,

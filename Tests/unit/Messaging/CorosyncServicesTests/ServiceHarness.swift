@@ -17,7 +17,7 @@ struct ServiceHarness {
 
     init(map: ConfigurationMap = ConfigurationMap(readOnly: .corosync)) {
         let ring = RingSettings(node: NodeID(1), peers: [], reportsReachability: false)
-        let node = MessagingNode(ring: ring, quorum: QuorumRules(expectedVotes: 1))
+        let node = MessagingNode(ring: ring, quorum: VoteQuorumSettings(expectedVotes: 1))
         daemon = MessagingDaemon(node, localNode: NodeID(1), daemonProcessID: 0, map: map)
         receive(.messaging(.started))
     }

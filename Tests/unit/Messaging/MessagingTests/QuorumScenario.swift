@@ -6,7 +6,7 @@ import CorosyncConf
 /// The quorum services of several nodes, with a perfect ring between the members of each partition.
 struct QuorumScenario {
     private(set) var nodes: [UInt32: VoteQuorum] = [:]
-    private var rulesByNode: [UInt32: QuorumRules] = [:]
+    private var rulesByNode: [UInt32: VoteQuorumSettings] = [:]
     private var partitions: [UInt32: [UInt32]] = [:]
     private var sequence: UInt64 = 4
     /// Nodes whose last man standing timer runs.
@@ -23,10 +23,11 @@ struct QuorumScenario {
 
     /// Nodes 1…count by these rules, each alone.
     init(
-        _ count: UInt32, expected: UInt32? = nil, votes: [UInt32] = [], _ adjust: (inout QuorumRules) -> Void = { _ in }
+        _ count: UInt32, expected: UInt32? = nil, votes: [UInt32] = [],
+        _ adjust: (inout VoteQuorumSettings) -> Void = { _ in }
     ) {
         for node in 1...count {
-            var rules = QuorumRules(expectedVotes: expected ?? (votes.isEmpty ? count : votes.reduce(0, +)))
+            var rules = VoteQuorumSettings(expectedVotes: expected ?? (votes.isEmpty ? count : votes.reduce(0, +)))
             if !votes.isEmpty { rules.votes = votes[Int(node) - 1] }
             adjust(&rules)
             rulesByNode[node] = rules
@@ -133,7 +134,7 @@ struct QuorumScenario {
 
     mutating func change(_ change: QuorumChange, on node: UInt32) { run(node) { $0.request(change) } }
 
-    mutating func reload(_ node: UInt32, _ adjust: (inout QuorumRules) -> Void) {
+    mutating func reload(_ node: UInt32, _ adjust: (inout VoteQuorumSettings) -> Void) {
         guard var rules = rulesByNode[node] else { return }
         adjust(&rules)
         rulesByNode[node] = rules

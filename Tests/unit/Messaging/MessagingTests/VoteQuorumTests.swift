@@ -38,7 +38,7 @@ import Testing
     }
 
     @Test func nodeIsAlwaysQuorateWithoutQuorumProvider() {
-        var none = QuorumRules(expectedVotes: 3)
+        var none = VoteQuorumSettings(expectedVotes: 3)
         none.isEnabled = false
         let quorum = VoteQuorum(localNode: NodeID(1), rules: none, ring: ring)
         #expect(quorum.view.isQuorate)
@@ -101,7 +101,7 @@ import Testing
 }
 
 @Suite struct LastManStandingTests {
-    private func cluster(_ count: UInt32, _ adjust: (inout QuorumRules) -> Void = { _ in }) -> QuorumScenario {
+    private func cluster(_ count: UInt32, _ adjust: (inout VoteQuorumSettings) -> Void = { _ in }) -> QuorumScenario {
         var cluster = QuorumScenario(count) {
             $0.waitsForAll = true
             $0.lastManStandingWindow = .seconds(10)

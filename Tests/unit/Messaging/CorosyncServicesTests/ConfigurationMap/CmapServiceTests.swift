@@ -218,7 +218,7 @@ import Totem
         for (key, value) in runtime { map.put("runtime.config.\(key)", value) }
         let ring = RingSettings(node: NodeID(1), peers: [], reportsReachability: false)
         world.receive(
-            .tuned(.init(map: map, ring: ring, quorum: QuorumRules(expectedVotes: 1), version: 0)))
+            .tuned(.init(map: map, ring: ring, quorum: VoteQuorumSettings(expectedVotes: 1), version: 0)))
     }
 
     @Test func runtimeSettingIsAppliedBeforeBeingStored() {
@@ -266,7 +266,7 @@ import Totem
             .reloaded(
                 .init(
                     map: ConfigurationMap(), ring: RingSettings(node: NodeID(1), peers: [], reportsReachability: false),
-                    quorum: QuorumRules(expectedVotes: 1), version: 0), requester: 0))
+                    quorum: VoteQuorumSettings(expectedVotes: 1), version: 0), requester: 0))
         #expect(world.daemon.configurationMap.map["totem.merge"] == nil)
         #expect(set(&world, first, "totem.hold", Self.uint32, [90, 0, 0, 0]) == nil)
         var hold = RuntimeOverrides()
@@ -285,7 +285,7 @@ import Totem
                     .init(
                         map: map, keptKeys: keptKeys,
                         ring: RingSettings(node: NodeID(1), peers: [], reportsReachability: false),
-                        quorum: QuorumRules(expectedVotes: 1), version: 0), requester: 0))
+                        quorum: VoteQuorumSettings(expectedVotes: 1), version: 0), requester: 0))
         }
         try reload(transport: "knet", token: 1000, keptKeys: [])
         for token in [2000, 3000] as [UInt32] {

@@ -2,7 +2,7 @@ package import Basics
 package import CorosyncConf
 
 /// This node's votequorum(5) settings.
-package struct QuorumRules: Sendable, Equatable {
+package struct VoteQuorumSettings: Sendable, Equatable {
     /// Whether a quorum provider is configured. If not, every partition is quorate.
     package var isEnabled = true
     /// This node's votes. A node with 0 votes never counts toward quorum.
@@ -41,7 +41,7 @@ package struct QuorumRules: Sendable, Equatable {
     var initialExpectedVotes: UInt32 { tracksExpectedVotes ? max(expectedVotes, trackedExpectedVotes) : expectedVotes }
 }
 
-extension QuorumRules {
+extension VoteQuorumSettings {
     /// Creates the quorum rules for one node.
     ///
     /// - Parameter trackedExpectedVotes: the expected votes stored on disk.
@@ -68,7 +68,7 @@ extension QuorumRules {
     /// Returns the names of the settings that differ from `other` and require a restart to change.
     ///
     /// - Source: votequorum(5): only votes, expected votes and two_node change while the cluster runs.
-    func fixedSettings(thatDifferFrom other: QuorumRules) -> [String] {
+    func fixedSettings(thatDifferFrom other: VoteQuorumSettings) -> [String] {
         var keys: [String] = []
         if isEnabled != other.isEnabled { keys.append("provider") }
         let follows = (waitForAllFollowsTwoNode, other.waitForAllFollowsTwoNode)

@@ -6,7 +6,7 @@ internal import URLTransfers
 
 /// The main loop of the check worker. It reads requests from standard input and replies on standard output until the input
 /// ends. It parses what services send, so it has no privileges.
-struct CheckProgram {
+struct URLCheckProgram {
     private struct Attempt {
         let number: UInt64
         let timeout: Duration
@@ -35,7 +35,7 @@ struct CheckProgram {
             files.rlim_cur = files.rlim_max
             setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &files)
         }
-        var program = CheckProgram()
+        var program = URLCheckProgram()
         guard geteuid() != 0 || dropPrivileges() else { return DaemonFailure.Status.system.rawValue }
         program.serve()
         return 0

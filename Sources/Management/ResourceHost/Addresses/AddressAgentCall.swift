@@ -2,7 +2,7 @@ package import Agents
 internal import Linux
 
 /// A start, stop or monitor of a resource whose agent adds an IP address to this host.
-package struct AddressOperation: Sendable {
+package struct AddressAgentCall: Sendable {
     enum Action: String { case start, stop, monitor }
 
     /// The parameter that holds the address, for each agent of resource-agents that adds one. Other agents, such as

@@ -5,7 +5,7 @@ internal import LocalIPC
 /// Sends status notifications to the service manager that started the daemon. Does nothing if there is none.
 ///
 /// - Source: systemd's sd_notify(3) and sd_watchdog_enabled(3).
-struct ServiceManager {
+struct SystemdNotifier {
     private let place: UnixSocketAddress?
     /// The service manager's watchdog timeout, or `nil` if it has none.
     let watchdogTimeout: Duration?

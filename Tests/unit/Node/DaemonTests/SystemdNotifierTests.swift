@@ -5,7 +5,7 @@ import Testing
 
 @testable import Daemon
 
-@Suite struct ServiceManagerTests {
+@Suite struct SystemdNotifierTests {
     /// systemd listens at a path, other service managers at a name without a file.
     @Test(arguments: [true, false])
     func readinessAndKeepAliveAreSentToTheNotifySocket(hasFile: Bool) throws {
@@ -13,7 +13,7 @@ import Testing
         let place = directory.path + "/notify"
         let socket = try listen(at: hasFile ? place : "@" + place)
         defer { close(socket) }
-        let manager = ServiceManager { $0 == "NOTIFY_SOCKET" ? (hasFile ? place : "@" + place) : nil }
+        let manager = SystemdNotifier { $0 == "NOTIFY_SOCKET" ? (hasFile ? place : "@" + place) : nil }
         manager.reportReady("Ring 1.4")
         #expect(received(socket) == "READY=1\nSTATUS=Ring 1.4")
         manager.sendKeepAlive()
@@ -24,12 +24,12 @@ import Testing
         func watchdogTimeout(of process: pid_t?) -> Duration? {
             var environment = ["WATCHDOG_USEC": "60000000"]
             environment["WATCHDOG_PID"] = process.map(String.init)
-            return ServiceManager { environment[$0] }.watchdogTimeout
+            return SystemdNotifier { environment[$0] }.watchdogTimeout
         }
         #expect(watchdogTimeout(of: nil) == .seconds(60))
         #expect(watchdogTimeout(of: getpid()) == .seconds(60))
         #expect(watchdogTimeout(of: getpid() + 1) == nil)
-        #expect(ServiceManager { _ in nil }.watchdogTimeout == nil)
+        #expect(SystemdNotifier { _ in nil }.watchdogTimeout == nil)
     }
 
     private func listen(at path: String) throws -> Int32 {

@@ -9,7 +9,7 @@ internal import Linux
 /// ends like a program that was killed, which counts neither for nor against the service.
 ///
 /// Confined to its event loop, which it never blocks.
-final class CheckWorker<Key: Hashable> {
+final class URLCheckWorker<Key: Hashable> {
     private struct Run {
         var check: URLCheck
         let began = Instant.now()
@@ -120,7 +120,7 @@ final class CheckWorker<Key: Hashable> {
 
     private func startProcess() throws(SystemCallFailure) -> WorkerProcess {
         try WorkerProcess(
-            program: "/proc/self/exe", arguments: [CheckProgram.name, DaemonOptions.checkWorkerArgument], loop: loop,
+            program: "/proc/self/exe", arguments: [URLCheckProgram.name, DaemonOptions.checkWorkerArgument], loop: loop,
             received: { [weak self] in self?.receive($0) }, ended: { [weak self] in self?.replace($0) })
     }
 

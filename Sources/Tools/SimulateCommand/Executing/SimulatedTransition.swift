@@ -4,7 +4,7 @@ internal import TransitionGraph
 internal import XMLTree
 
 /// Simulates a transition. Every agent returns its expected result, except for the failures requested with `--op-fail`.
-struct TransitionRun {
+struct SimulatedTransition {
     var cib: SimulatedCIB
     private let graph: TransitionGraph
     /// The resource names that appear in the history, used to distinguish an instance from its clone.
