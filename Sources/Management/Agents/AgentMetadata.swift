@@ -43,6 +43,9 @@ package struct AgentMetadata: Sendable, Equatable {
 
     package func parameter(_ name: String) -> Parameter? { parameters.first { $0.name == name } }
 
+    /// Whether this fence agent cuts a node off from storage or the network, so that it must be unfenced when it joins.
+    package var unfences: Bool { actions.contains { $0.name == "on" && $0.isAutomatic } }
+
     /// Whether the agent advertises an action.
     package func supports(_ action: String) -> Bool { actions.contains { $0.name == action } }
 }

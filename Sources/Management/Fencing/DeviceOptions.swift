@@ -146,7 +146,7 @@ struct DeviceOptions {
 
     /// Whether the device only cuts a node off from storage or the network. Such devices need unfencing.
     var leavesNodeRunning: Bool {
-        device.unfences || metadata?.actions.contains { $0.name == "on" && $0.isAutomatic } == true
+        device.unfences || metadata?.unfences == true
     }
 
     func timeout(_ action: String) -> Duration? {

@@ -80,7 +80,7 @@ private struct AgentActions {
         let (state, data) = try node.read()
         let isRunning = server.postmaster != nil
         if !isRunning { try node.markAsStandby(node: state.facts.node) }
-        try node.publish(NodeCondition(.starting), state)
+        try node.publish(ServerCondition(.starting), state)
         try node.keeper.launch(isRunning ? .serving : .preparing)
         // Promotions wait for all starts, so a start waits for its server only if no other could be promoted.
         guard state.facts.obstacle(data: data, position: .max, policy: node.policy).map(\.mayPass) ?? true,
@@ -105,7 +105,7 @@ private struct AgentActions {
             if case .failed(let reason) = phase { throw databaseFailure(reason) }
             guard !isProbe || phase == nil else { throw databaseFailure("PostgreSQL is not running") }
             // The other nodes need this node's report even if its server never starts.
-            if isProbe, let (state, _) = try? node.read() { try? node.publish(NodeCondition(.stopped), state) }
+            if isProbe, let (state, _) = try? node.read() { try? node.publish(ServerCondition(.stopped), state) }
             return .notRunning
         }
         let began = Instant.now()
@@ -175,7 +175,7 @@ private struct AgentActions {
         } catch {
             server.log(reason(for: error))
         }
-        var condition = NodeCondition(restartsAsStandby ? .starting : .stopped)
+        var condition = ServerCondition(restartsAsStandby ? .starting : .stopped)
         condition.details.unarchived = node.directory.wal.waiting.count + node.directory.unarchived.waiting.count
         if let state { try? node.publish(condition, state) }
         if restartsAsStandby { try node.keeper.launch(.preparing) }
@@ -186,7 +186,7 @@ private struct AgentActions {
         guard server.postmaster != nil, let primary = state.facts.runningPrimary, primary != state.facts.node else {
             return
         }
-        try? node.publish(NodeCondition(.stopped), state)
+        try? node.publish(ServerCondition(.stopped), state)
         _ = waitUntil(within: .milliseconds(node.policy.mode == .strict ? 0 : 1000)) {
             usleep(5000)
             return (try? node.cluster.read())?.facts.record?.standbys.contains(state.facts.node) != true

@@ -9,7 +9,7 @@ internal import ToolSupport
 internal import XMLTree
 
 /// What a node publishes about its server.
-struct NodeCondition: Equatable {
+struct ServerCondition: Equatable {
     var report: NodeReport
     /// `nil` if the node must not be promoted.
     var score: Int?
@@ -87,7 +87,7 @@ package final class ClusterLink {
     }
 
     /// Sets this node's attributes, as far as they differ from those in `state`.
-    func publish(_ condition: NodeCondition, over state: DatabaseState, includesDetails: Bool = true) throws {
+    func publish(_ condition: ServerCondition, over state: DatabaseState, includesDetails: Bool = true) throws {
         let score = (DatabaseState.scoreAttribute(of: resource), condition.score?.description ?? "-INFINITY")
         let others: [(String, String?)] = [
             (NodeReport.attribute(of: resource), condition.report.description),

@@ -51,7 +51,7 @@ struct DatabaseNode {
         return (state, data)
     }
 
-    func publish(_ condition: NodeCondition, _ state: DatabaseState, includesDetails: Bool = true) throws {
+    func publish(_ condition: ServerCondition, _ state: DatabaseState, includesDetails: Bool = true) throws {
         var condition = condition
         condition.report.written = state.facts.written(given: directory.data)?.version
         if condition.details.archivedTimeline == 0 { condition.details.archivedTimeline = state.archivedTimeline }
@@ -88,9 +88,9 @@ struct DatabaseNode {
     }
 
     /// Returns the condition of a server that is running as a primary.
-    func primaryCondition(_ state: DatabaseState, _ data: LocalData, timeline: UInt32?) -> NodeCondition {
+    func primaryCondition(_ state: DatabaseState, _ data: LocalData, timeline: UInt32?) -> ServerCondition {
         let facts = state.facts
-        var condition = NodeCondition(.primary)
+        var condition = ServerCondition(.primary)
         let obstacle = facts.obstacle(data: data, position: .max, policy: policy)
         condition.score = facts.score(isPrimary: true, obstacle: obstacle)
         (condition.report.timeline, condition.report.port) = (timeline, server.postmaster?.port)

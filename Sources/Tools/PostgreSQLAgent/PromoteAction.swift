@@ -75,7 +75,7 @@ struct Promotion {
         var problem = state.facts.obstacle(data: data, position: position, policy: node.policy)?.reason
         if hasRival { problem = problem ?? "another node may still be the primary" }
         guard let problem else { return (state, data) }
-        try node.publish(NodeCondition(.waiting, because: problem), state)
+        try node.publish(ServerCondition(.waiting, because: problem), state)
         throw databaseFailure("\(state.facts.node) must not be promoted, because \(problem)")
     }
 

@@ -67,7 +67,10 @@ struct FailureRetries: Sendable {
     }
 
     /// Forgets the resources that have been deleted.
-    mutating func forgetResources(unless isConfigured: (String) -> Bool) { haveRun = haveRun.filter(isConfigured) }
+    mutating func forgetResources(unless isConfigured: (String) -> Bool) {
+        haveRun = haveRun.filter(isConfigured)
+        outages = outages.filter { isConfigured($0.key) }
+    }
 
     /// Takes the stranded resources of a scheduler run, and returns which of them to retry now and which later.
     mutating func plan(_ stranded: [StrandedResource], at now: Instant, wallTime: WallTime) -> Plan {

@@ -66,7 +66,7 @@ final class AgentDriver {
     private let secretsDisk: WorkQueue
     private let journal: ActionJournal?
     private let addresses: AddressGuard
-    private let virtualAddresses: VirtualAddressRunner<AgentRun>
+    private let virtualAddresses: AddressCallQueue<AgentRun>
     private let containment: ResourceContainment
     private let loop: EventLoop
     private let log: Log
@@ -93,7 +93,7 @@ final class AgentDriver {
         self.journal = journal
         secretsDisk = try WorkQueue(name: "secrets disk")
         self.addresses = addresses
-        virtualAddresses = try VirtualAddressRunner(
+        virtualAddresses = try AddressCallQueue(
             loop: loop, addresses: addresses, warn: { log.warning($0) }, completion: callbacks.finished)
         containment = try ResourceContainment(
             ledger: ledger, loop: loop, warn: { log.warning($0) }, monitorSucceeded: callbacks.monitorSucceeded)

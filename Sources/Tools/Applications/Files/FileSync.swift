@@ -180,7 +180,9 @@ package struct FileSync {
             let input = JSON.object(["file": copy.file.json, "content": .string(contents[path] ?? "")])
             let top = paths.filter { isPath(path, within: $0) }.max { $0.count < $1.count } ?? path
             do { _ = try session.connection().ask(copy.node, NodeTask(.writeFile, [top], input: input.text)) } catch {
-                throw CommandFailure(error.code, "cannot copy \(path) to \(copy.node): \(error.message)")
+                throw CommandFailure(
+                    error.code, "cannot copy \(path) to \(copy.node): \(error.message)",
+                    advice: "The nodes' files still differ. Correct this, and run the command again.")
             }
             session.console.note("copied \(printable(path)) to \(copy.node)")
         }

@@ -3,7 +3,9 @@ internal import Applications
 internal import Basics
 internal import CIBReading
 internal import CommandSession
+internal import Glibc
 internal import Linux
+internal import ToolSupport
 internal import XMLTree
 
 /// Finds the known defects of stock agents that a configuration would run into.
@@ -65,7 +67,12 @@ private func appendOnlySetting(in path: String, startingWith initial: String? = 
         let words = line.split(maxSplits: 2) { $0.isWhitespace || $0 == "\"" || $0 == "'" }
         switch words.count > 1 ? words[0].lowercased() : "" {
         case "appendonly": return words[1].lowercased()
-        case "include": return appendOnlySetting(in: String(words[1]), startingWith: value, depth: depth + 1)
+        case "include":
+            let (pattern, directory) = (String(words[1]), parentDirectory(of: String(words[1])))
+            let files = directoryEntries(directory).map { "\(directory)/\($0)" }.filter { fnmatch(pattern, $0, 0) == 0 }
+            return (files.isEmpty && !pattern.contains("*") ? [pattern] : files).reduce(value) {
+                appendOnlySetting(in: $1, startingWith: $0, depth: depth + 1)
+            }
         default: return value
         }
     }

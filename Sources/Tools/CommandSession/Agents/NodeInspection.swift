@@ -78,7 +78,8 @@ func checkChangedAddresses(_ draft: ConfigurationDraft, _ session: Session) thro
         return isFound
     }
     let old = addresses(draft.base.configuration)
-    guard !old.isEmpty, case let changed = addresses(draft.configuration).filter({ old[$0] ?? $1 != $1 }).keys,
+    guard !old.isEmpty, case let edited = addresses(draft.configuration),
+        case let changed = edited.filter({ old[$0] ?? $1 != $1 }).keys,
         !changed.isEmpty, let members = try session.connection().activity()?.members
     else { return }
     let inspection: NodeInspection
@@ -86,7 +87,7 @@ func checkChangedAddresses(_ draft: ConfigurationDraft, _ session: Session) thro
         return session.console.warnOnce("the new address may be in use: \(error.message)")
     }
     // Another address may be meant for only some nodes, or for an interface that a resource creates.
-    let new = addresses(draft.configuration).mapValues { $0.first { $0.name == "ip" }?.value.lowercased() }
+    let new = edited.mapValues { $0.first { $0.name == "ip" }?.value.lowercased() }
     let problems = changed.sorted().flatMap { id in
         if let twin = new.first(where: { $0.key != id && $0.value == new[id] }) {
             return ["the resource \(twin.key) already has the address \(twin.value ?? ""). Choose another"]

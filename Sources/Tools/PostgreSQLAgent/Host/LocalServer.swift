@@ -96,9 +96,13 @@ struct LocalServer {
 
     // MARK: - Processes
 
+    private var pidFileLines: [Substring] {
+        directory.text(of: "postmaster.pid")?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+    }
+
     /// `nil` if the server is not running. After a crash or a reboot, another process may have the ID in the file.
     var postmaster: Postmaster? {
-        let lines = directory.text(of: "postmaster.pid")?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+        let lines = pidFileLines
         guard let id = lines.first.flatMap({ Int32($0) }), ProcessStatus(id).map(owns) == true else { return nil }
         return Postmaster(
             id: id, port: lines.count > 4 ? UInt16(lines[3]) : nil,
@@ -291,7 +295,7 @@ struct LocalServer {
 
     /// PostgreSQL would not start if the process ID in them has been reused, or its parent is slow to reap it.
     private func removeLockFiles() throws {
-        let lines = directory.text(of: "postmaster.pid")?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+        let lines = pidFileLines
         try user.acting {
             if lines.count > 4, case let lock = "\(lines[4])/.s.PGSQL.\(lines[3]).lock",
                 user.text(of: lock)?.hasPrefix("\(lines[0])\n\(lines[1])\n") == true

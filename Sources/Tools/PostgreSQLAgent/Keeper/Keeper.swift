@@ -58,7 +58,7 @@ final class Keeper {
     private func tick() throws {
         let (state, data) = try node.read()
         let previous = state.facts.reports[state.facts.node]
-        var condition: NodeCondition
+        var condition: ServerCondition
         do {
             guard let found = try look(state, data) else { return }
             condition = found
@@ -73,7 +73,7 @@ final class Keeper {
             (connection, primary) = (nil, nil)
             // What was published stays true: a server that does not answer is the monitor's business.
             guard let previous else { return }
-            condition = NodeCondition(previous.state, because: reason(for: error))
+            condition = ServerCondition(previous.state, because: reason(for: error))
             condition.report = previous
             condition.score = previous.state == .primary ? node.primaryCondition(state, data, timeline: nil).score : nil
             condition.readersScore = previous.state == .primary ? 1 : nil
@@ -99,7 +99,7 @@ final class Keeper {
     }
 
     /// Does what is due, and returns the node's condition, or `nil` if the published one should stay.
-    private func look(_ state: DatabaseState, _ data: LocalData) throws -> NodeCondition? {
+    private func look(_ state: DatabaseState, _ data: LocalData) throws -> ServerCondition? {
         let postmaster = node.server.postmaster
         let isRunning = postmaster != nil
         if postmaster?.isStopping == true {
@@ -107,7 +107,7 @@ final class Keeper {
             (connection, primary) = (nil, nil)
             hasSeenCrash = node.keeper.phase == .serving && !state.facts.isUnmanaged
             guard state.facts.isUnmanaged else { return nil }
-            return NodeCondition(node.directory.isStandby ? .stopped : .primary, because: "it is shutting down")
+            return ServerCondition(node.directory.isStandby ? .stopped : .primary, because: "it is shutting down")
         }
         if !isRunning { connection = nil } else if connection == nil { connection = connect() }
         guard let connection else {

@@ -39,7 +39,7 @@ final class PrimaryDuty {
     }
 
     func look(_ connection: SQLConnection, timeline: UInt32, _ state: DatabaseState, _ data: LocalData) throws
-        -> NodeCondition
+        -> ServerCondition
     {
         let facts = state.facts
         var condition = node.primaryCondition(state, data, timeline: timeline)

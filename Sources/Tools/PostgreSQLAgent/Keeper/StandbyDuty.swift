@@ -41,7 +41,7 @@ final class StandbyDuty {
     private var job: RepairJob?
     private var copyReason: String?
     private var rewoundIn: ReplicationRecord.Version?
-    private var failure: (condition: NodeCondition, delay: Duration, retry: Instant)?
+    private var failure: (condition: ServerCondition, delay: Duration, retry: Instant)?
     private var attempts: (term: ReplicationRecord.Version, count: Int)?
     private var replayTitle: (text: String, since: Instant)?
     /// Since when the server has been running without accepting connections.
@@ -57,14 +57,14 @@ final class StandbyDuty {
     init(_ node: DatabaseNode) { self.node = node }
 
     /// - Parameter connection: `nil` unless the server accepts connections.
-    func look(_ connection: SQLConnection?, _ state: DatabaseState, _ data: LocalData) throws -> NodeCondition {
+    func look(_ connection: SQLConnection?, _ state: DatabaseState, _ data: LocalData) throws -> ServerCondition {
         let facts = state.facts
         hasStoppedServer = false
         primaryDetails = facts.runningPrimary.map(state.details).flatMap { $0.awaited == nil ? nil : $0 }
         if let job { return watch(job, facts) }
         if let condition = watchStart(facts, data) { return condition }
         guard let connection else {
-            guard server.postmaster != nil || node.keeper.phase == .preparing else { return NodeCondition(.stopped) }
+            guard server.postmaster != nil || node.keeper.phase == .preparing else { return ServerCondition(.stopped) }
             if server.wasStartedByHand { return try takeOverServer(facts, data) }
             closedSince = server.postmaster == nil ? nil : closedSince ?? .now()
             let closedFor = closedSince.map { Instant.now() - $0 } ?? .zero
@@ -118,16 +118,16 @@ final class StandbyDuty {
     }
 
     private func condition(of replay: Replay, _ connection: SQLConnection, _ facts: ClusterFacts, _ data: LocalData)
-        throws -> NodeCondition
+        throws -> ServerCondition
     {
         if replay.isPaused, !facts.isUnmanaged, try needsHigherLimits(connection) {
             server.log("restarting, because the primary has raised a limit that a standby must match")
             try stopServer()
-            return NodeCondition(.starting)
+            return ServerCondition(.starting)
         }
         if server.wasStartedByHand { return try takeOverServer(facts, data) }
         let previous = facts.reports[facts.node]
-        var streaming = NodeCondition(.standby)
+        var streaming = ServerCondition(.standby)
         (streaming.report.follows, streaming.report.timeline) = (facts.record?.term, previous?.timeline)
         streaming.report.port = server.postmaster?.port
         let isSound =
@@ -158,7 +158,7 @@ final class StandbyDuty {
         }
         var condition = try advance(point.map { .idle($0) } ?? .recovering, facts, data)
         if condition.report.state == .starting, !hasStoppedServer, replay.isIdle || replay.isPaused {
-            condition = NodeCondition(
+            condition = ServerCondition(
                 .waiting,
                 because: replay.isPaused
                     ? "its replay is paused"
@@ -168,15 +168,15 @@ final class StandbyDuty {
     }
 
     /// Restarts a server that was started by hand, unless it is in maintenance. The condition has no promotion score.
-    private func takeOverServer(_ facts: ClusterFacts, _ data: LocalData) throws -> NodeCondition {
+    private func takeOverServer(_ facts: ClusterFacts, _ data: LocalData) throws -> ServerCondition {
         if facts.isUnmanaged {
             if try saveUnarchivedWAL(.recovering, facts, data), try pointAtPrimary(facts) { server.reload() }
-            return NodeCondition(
+            return ServerCondition(
                 .waiting, because: "it was started by hand, and is restarted when the maintenance ends")
         }
         server.log("restarting the server, which was started by hand")
         try stopServer()
-        return NodeCondition(.starting)
+        return ServerCondition(.starting)
     }
 
     /// Clears what is left from this node's time as the primary. The slots had kept WAL that a rewind would have needed.
@@ -192,7 +192,7 @@ final class StandbyDuty {
     }
 
     /// Has PostgreSQL copy the primary's failover slots, and drops the administrator's slots that are in the way.
-    private func tendSlots(_ connection: SQLConnection, _ condition: inout NodeCondition) throws {
+    private func tendSlots(_ connection: SQLConnection, _ condition: inout ServerCondition) throws {
         let (slots, free) = (try connection.slots(), freeSpace(at: node.directory.wal.path) ?? .max)
         condition.details.note(slots, free: free)
         guard condition.report.state == .standby, let others = primaryDetails?.slots else { return }
@@ -235,11 +235,12 @@ final class StandbyDuty {
 
     // MARK: - Deciding
 
-    private func advance(_ stage: StandbyView.Server, _ facts: ClusterFacts, _ data: LocalData) throws -> NodeCondition
+    private func advance(_ stage: StandbyView.Server, _ facts: ClusterFacts, _ data: LocalData) throws
+        -> ServerCondition
     {
         if let failure, Instant.now() < failure.retry { return failure.condition }
         guard try saveUnarchivedWAL(stage, facts, data) else {
-            return NodeCondition(
+            return ServerCondition(
                 .waiting, because: "it must first save its unarchived WAL, which needs free disk space")
         }
         var view = StandbyView(data: data, server: stage, source: nil)
@@ -247,7 +248,7 @@ final class StandbyDuty {
         var primary: RemotePrimary?
         if view.action(in: facts) == .connect {
             do { primary = try RemotePrimary(facts, node) } catch {
-                return NodeCondition(
+                return ServerCondition(
                     .waiting, because: "it cannot connect to \(facts.runningPrimary ?? ""): \(reason(for: error))")
             }
             view.source = primary?.source
@@ -262,26 +263,26 @@ final class StandbyDuty {
         case (.follow, let primary?): try follow(primary, facts)
         case (.rewind, let primary?): return try repair(from: primary, copyingBecause: nil, facts)
         case (.copy(let reason), let primary?): return try repair(from: primary, copyingBecause: reason, facts)
-        case (.wait(let reason), _): return NodeCondition(.waiting, because: reason)
-        case (.refuse(let reason), _): return NodeCondition(.blocked, because: reason)
+        case (.wait(let reason), _): return ServerCondition(.waiting, because: reason)
+        case (.refuse(let reason), _): return ServerCondition(.blocked, because: reason)
         case (.leaveRecord, _):
-            var condition = NodeCondition(.waiting, because: "its data needs repair, and it is still in the record")
+            var condition = ServerCondition(.waiting, because: "its data needs repair, and it is still in the record")
             condition.report.needsRepair = true
             return condition
         default: break
         }
-        return NodeCondition(.starting, because: primary.map { "it is catching up with \($0.name)" })
+        return ServerCondition(.starting, because: primary.map { "it is catching up with \($0.name)" })
     }
 
     // MARK: - Starting
 
     /// Returns a condition if the server stays stopped, because it can continue as the primary.
-    private func start(_ facts: ClusterFacts, _ data: LocalData) throws -> NodeCondition? {
+    private func start(_ facts: ClusterFacts, _ data: LocalData) throws -> ServerCondition? {
         let hasSuccessor = facts.record?.standbys.contains { facts.reports[$0]?.state == .standby } == true
         if facts.record?.primary == facts.node, hasSuccessor, Instant.now() - began < Self.courtesy { return nil }
         if node.canResume(facts, data) {
             let obstacle = facts.obstacle(data: data, position: .max, policy: node.policy)
-            var condition = NodeCondition(
+            var condition = ServerCondition(
                 .waiting, because: obstacle?.reason ?? "it was the primary, and starts when it is promoted again")
             // If it has stopped while a standby ran on, it may have failed.
             condition.score = facts.score(isPrimary: false, obstacle: obstacle).map {
@@ -305,7 +306,7 @@ final class StandbyDuty {
     }
 
     /// Returns a condition if the start has failed.
-    private func watchStart(_ facts: ClusterFacts, _ data: LocalData) -> NodeCondition? {
+    private func watchStart(_ facts: ClusterFacts, _ data: LocalData) -> ServerCondition? {
         guard let starter, let isSuccess = starter.poll() else { return nil }
         self.starter = nil
         guard !isSuccess, server.postmaster == nil else {
@@ -323,7 +324,7 @@ final class StandbyDuty {
         } else {
             node.keeper.phase = .failed(reason: problem)
         }
-        return NodeCondition(.starting, because: problem)
+        return ServerCondition(.starting, because: problem)
     }
 
     /// A server may need WAL from the primary before it accepts connections: after a rewind, or if it was stopped just after
@@ -376,10 +377,10 @@ final class StandbyDuty {
     // MARK: - Repairing
 
     private func repair(from primary: RemotePrimary, copyingBecause cause: String?, _ facts: ClusterFacts) throws
-        -> NodeCondition
+        -> ServerCondition
     {
         let cause = cause ?? (rewoundIn == primary.term ? "a rewind has not helped" : nil)
-        guard let primaryDetails else { return NodeCondition(.starting) }
+        guard let primaryDetails else { return ServerCondition(.starting) }
         do {
             try OwnKey(server: server).save()
             if let cause {
@@ -400,15 +401,15 @@ final class StandbyDuty {
         } catch {
             if cause == nil { copyReason = "it cannot be rewound: \(reason(for: error))" }
             let isRefused = (error as? CommandFailure)?.code == .cannotCreate
-            return fail(NodeCondition(isRefused ? .blocked : .waiting, because: reason(for: error)))
+            return fail(ServerCondition(isRefused ? .blocked : .waiting, because: reason(for: error)))
         }
-        return NodeCondition(job?.state ?? .waiting)
+        return ServerCondition(job?.state ?? .waiting)
     }
 
-    private func watch(_ job: RepairJob, _ facts: ClusterFacts) -> NodeCondition {
+    private func watch(_ job: RepairJob, _ facts: ClusterFacts) -> ServerCondition {
         switch job.poll() {
         case .running(let progress):
-            if facts.record?.term == job.term { return NodeCondition(job.state, because: progress) }
+            if facts.record?.term == job.term { return ServerCondition(job.state, because: progress) }
             server.log("giving up \(job.state), because the primary has changed")
         case .succeeded:
             server.log("finished \(job.state)")
@@ -418,14 +419,14 @@ final class StandbyDuty {
             self.job = nil
             // A rewind that has only lost its connection is worth repeating, if it has changed nothing.
             if job.state == .rewinding, reason.contains("connect") { rewoundIn = nil }
-            return fail(NodeCondition(.waiting, because: reason))
+            return fail(ServerCondition(.waiting, because: reason))
         }
         self.job = nil
-        return NodeCondition(.starting)
+        return ServerCondition(.starting)
     }
 
     /// Delays the next attempt, by up to half a minute.
-    private func fail(_ condition: NodeCondition) -> NodeCondition {
+    private func fail(_ condition: ServerCondition) -> ServerCondition {
         if condition.report.state != .blocked || failure?.condition.report.state != .blocked {
             server.log(condition.details.text ?? "")
         }

@@ -50,7 +50,7 @@ struct FenceAgentPrompts: Sendable {
     var hasStatus: Bool { metadata.supports("status") }
 
     /// Whether the agent cuts a node off from storage or the network, so that the node must be unfenced when it joins.
-    var unfences: Bool { metadata.actions.contains { $0.name == "on" && $0.isAutomatic } }
+    var unfences: Bool { metadata.unfences }
 
     func isSecret(_ parameter: String) -> Bool { Self.isSecret(parameter, metadata) }
 

@@ -174,7 +174,9 @@ package struct UnprotectProcedure: SetupProcedure {
         let step =
             switch workload {
             case .unit(let unit): "run on \(place): systemctl enable --now \(unit)"
-            case .container(let name), .image(_, let name, _): "run on \(place): podman start \(name)"
+            case .container(let name): "run on \(place): podman start \(name)"
+            case .image(let image, _, _) where nodes.isEmpty && lastNode == nil: "create a container from \(image)"
+            case .image(_, let name, _): "run on \(place): podman start \(name)"
             default: "start it yourself on \(place)"
             }
         session.console.warning("\(id) is stopped, and nothing starts it. To use it again, \(condition)\(step)")

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// Carries out the starts, stops and monitors of `ocf:lockstep:VirtualIP` inside the daemon, in the order of their
 /// requests. Use it only on the thread of its event loop, which never waits for the kernel.
-package final class VirtualAddressRunner<Key: Hashable & Sendable> {
+package final class AddressCallQueue<Key: Hashable & Sendable> {
     private struct Run {
         let timer: TimerID
         let isAbandoned: Flag
