@@ -164,7 +164,7 @@ def test_verify_warns_about_the_traps_of_stock_agents_until_they_are_avoided(lab
     def trapped():
         return sorted(re.findall(r"(?im)warning: (\w+): ", host.sh("crm configure verify 2>&1")))
 
-    host.write("/etc/redis/redis.conf", "appendonly yes\ninclude /etc/redis/local.conf\n")
+    host.write("/etc/redis/redis.conf", "appendonly yes\ninclude /etc/redis/l*.conf\n")
     host.write("/etc/redis/local.conf", "APPENDONLY no\n# appendonly yes\n")
     host.sh("ln -s app-1.2+deb12 /var/local/current")
     lab.configure("""

@@ -1,11 +1,12 @@
 package import APIClient
+internal import Agents
 package import Basics
-package import CIB
 package import CRMSyntax
-internal import Glibc
+internal import CorosyncConf
+package import CorosyncIPC
 package import Supervision
 package import ToolSupport
-internal import XMLTree
+package import XMLTree
 
 /// The state of one program run: its console, its options, and the cluster or CIB file in use.
 ///

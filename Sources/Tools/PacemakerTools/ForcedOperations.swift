@@ -3,7 +3,7 @@ internal import Basics
 internal import CIBReading
 internal import CRMCommands
 internal import CRMSyntax
-internal import CommandSession
+package import CommandSession
 internal import CorosyncConf
 internal import Scheduler
 internal import StateStorage

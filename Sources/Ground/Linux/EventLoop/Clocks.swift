@@ -1,5 +1,5 @@
 package import Basics
-internal import Glibc
+package import Glibc
 
 extension Instant {
     /// Returns the current time on CLOCK_MONOTONIC, which does not advance while the host is suspended.
@@ -15,6 +15,15 @@ extension WallTime {
     package static func now() -> WallTime {
         var time = timespec()
         clock_gettime(CLOCK_REALTIME, &time)
-        return WallTime(seconds: Int64(time.tv_sec), nanoseconds: Int32(time.tv_nsec))
+        return WallTime(time)
     }
+
+    package init(_ time: timespec) { self.init(seconds: Int64(time.tv_sec), nanoseconds: Int32(time.tv_nsec)) }
+}
+
+/// Returns the time on CLOCK_BOOTTIME, which includes suspend, as the start times of processes do.
+package func timeSinceBoot() -> Duration {
+    var time = timespec()
+    clock_gettime(CLOCK_BOOTTIME, &time)
+    return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
 }

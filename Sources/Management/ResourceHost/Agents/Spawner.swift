@@ -41,8 +41,7 @@ final class SpawnJob: Sendable {
         if case .success(let child) = result, isCancelled.load(ordering: .sequentiallyConsistent) {
             kill(-child.process, SIGKILL)
         }
-        let changed = WallTime(seconds: Int64(file.st_ctim.tv_sec), nanoseconds: Int32(file.st_ctim.tv_nsec))
-        program.withLock { $0 = ProgramVersion(path: path, changed: changed) }
+        program.withLock { $0 = ProgramVersion(path: path, changed: WallTime(file.st_ctim)) }
         return result
     }
 }

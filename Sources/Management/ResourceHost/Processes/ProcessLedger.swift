@@ -1,3 +1,4 @@
+internal import Basics
 internal import Glibc
 package import Linux
 internal import Synchronization
@@ -179,7 +180,7 @@ extension ProcessSnapshot {
     /// The result is `nil` if the file is stale, which means older than the process that has the ID now, or if an
     /// unprivileged user other than the process's could have written it or led the path there.
     package func process(namedBy path: String) -> ProcessStatus? {
-        var (owner, now) = (stat(), timespec())
+        var owner = stat()
         guard let pinned = try? PinnedPath.lookUp(path), case let file = pinned.status,
             let bytes = try? pinned.open().read(upTo: 32),
             let word = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace).first,
@@ -189,9 +190,9 @@ extension ProcessSnapshot {
         let isOwn =
             owner.st_uid != 0 && (file.st_uid == owner.st_uid || file.st_uid == 0 && file.st_gid == owner.st_gid)
         guard pinned.isProtected || isOwn && file.st_mode & S_IWOTH == 0 else { return nil }
-        clock_gettime(CLOCK_REALTIME, &now)
+        let (now, written) = (WallTime.now(), WallTime(file.st_mtim))
         let fileAge =
-            Double(now.tv_sec) - Double(file.st_mtim.tv_sec) + Double(now.tv_nsec - file.st_mtim.tv_nsec) / 1e9
+            Double(now.seconds) - Double(written.seconds) + Double(now.nanoseconds - written.nanoseconds) / 1e9
         let processAge = (Double(Self.currentTime) - Double(process.startTime)) * (Self.tick / .seconds(1))
         // Some file systems store whole seconds.
         return fileAge <= processAge + 1.1 ? process : nil

@@ -22,11 +22,7 @@ package struct ProcessSnapshot: Sendable {
     private static let firstRegularUser: UInt32 = 1000
 
     /// The time since boot, including suspend, in clock ticks.
-    package static var currentTime: UInt64 {
-        var uptime = timespec()
-        clock_gettime(CLOCK_BOOTTIME, &uptime)
-        return UInt64((Duration.seconds(uptime.tv_sec) + .nanoseconds(uptime.tv_nsec)) / tick)
-    }
+    package static var currentTime: UInt64 { UInt64(timeSinceBoot() / tick) }
 
     /// The processes that may belong to a resource: all except the kernel's, and this daemon's ancestors and descendants.
     package private(set) var processes: [Int32: Process] = [:]

@@ -40,7 +40,7 @@ package struct DropIn {
             chmod(directory, 0o755)
             try? File.replace(path, with: Array(text.utf8), permissions: .exactly(0o644), isDurable: false)
             // With a constant time, writing the file again after a stop does not make systemd ask for a reload.
-            utimes(path, [timeval(tv_sec: 1, tv_usec: 0), timeval(tv_sec: 1, tv_usec: 0)])
+            utime(path, [utimbuf(actime: 1, modtime: 1)])
             return previous != nil
         }
     }

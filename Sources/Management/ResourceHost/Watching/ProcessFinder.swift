@@ -102,11 +102,7 @@ struct ProcessFinder {
     }
 
     /// Returns the time of the boot on the clock of `Instant`, which unlike process start times excludes suspend.
-    private static func bootTime() -> Instant {
-        var uptime = timespec()
-        clock_gettime(CLOCK_BOOTTIME, &uptime)
-        return .now() + (.zero - .seconds(uptime.tv_sec) - .nanoseconds(uptime.tv_nsec))
-    }
+    private static func bootTime() -> Instant { .now() + (.zero - timeSinceBoot()) }
 
     private static func paths(of process: Int32) -> Set<String> {
         let paths =

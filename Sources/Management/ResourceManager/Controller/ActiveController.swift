@@ -132,7 +132,7 @@ struct ActiveController: Sendable {
     }
 
     private mutating func retry(_ stranded: [StrandedResource], in context: Context, into effects: inout [Effect]) {
-        retries.forgetResources(unless: context.dependencies.knows)
+        retries.forgetResources { id in context.dependencies.knows(id) || stranded.contains { $0.id == id } }
         let plan = retries.plan(stranded, at: context.now, wallTime: context.wallTime)
         if let wait = plan.later.map(\.wait).min() { effects.append(.arm(.failureRetry, after: wait)) }
         if hasAnnouncedRetries || !plan.later.isEmpty { effects.append(.announceRetries(plan.later)) }

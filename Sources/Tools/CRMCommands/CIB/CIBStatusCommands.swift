@@ -197,7 +197,7 @@ private struct StatusEditor {
 
     /// Calls `body` with the path of a temporary file that holds the CIB with the edited status.
     func withStatusFile(_ body: (String) throws -> Void) throws {
-        try withTemporaryFile(of: currentStatus().cib, body, session)
+        try withTemporaryFile(of: currentStatus().cib, session, body)
     }
 
     private func file(of origin: String) throws(CommandFailure) -> String {

@@ -69,7 +69,9 @@ private func appendOnlySetting(in path: String, startingWith initial: String? = 
         case "appendonly": return words[1].lowercased()
         case "include":
             let (pattern, directory) = (String(words[1]), parentDirectory(of: String(words[1])))
-            let files = directoryEntries(directory).map { "\(directory)/\($0)" }.filter { fnmatch(pattern, $0, 0) == 0 }
+            let files: [String] = directoryEntries(directory).map { "\(directory)/\($0)" }.filter {
+                fnmatch(pattern, $0, 0) == 0
+            }
             return (files.isEmpty && !pattern.contains("*") ? [pattern] : files).reduce(value) {
                 appendOnlySetting(in: $1, startingWith: $0, depth: depth + 1)
             }

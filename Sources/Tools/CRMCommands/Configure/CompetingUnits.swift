@@ -2,7 +2,7 @@ internal import APIClient
 package import Agents
 internal import Applications
 internal import CRMSyntax
-internal import CommandSession
+package import CommandSession
 internal import ToolSupport
 internal import XMLTree
 

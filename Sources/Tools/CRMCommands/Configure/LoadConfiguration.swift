@@ -110,7 +110,7 @@ extension ConfigurationDraft {
                 throw CommandFailure(error.code, "\(source), line \(line): \(error.message)", advice: error.advice)
             }
         }
-        let file = StatementFile(text, resolve: session.resolveAgent)
+        let file = StatementFile(text, resolve: AgentChecks(session).resolveAgent)
         if let (line, _, failure) = file.failures.first {
             try naming(line) { () throws(CommandFailure) in throw failure }
         }

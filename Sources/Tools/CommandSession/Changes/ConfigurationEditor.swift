@@ -1,9 +1,7 @@
-package import APIClient
-package import Basics
+internal import Basics
 package import CIB
 package import CRMSyntax
 internal import Glibc
-package import Supervision
 package import ToolSupport
 internal import XMLTree
 

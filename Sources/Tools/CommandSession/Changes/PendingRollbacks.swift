@@ -107,7 +107,7 @@ package struct PendingRollbacks {
 
 extension ClusterConnection {
     /// Changes the configuration, and returns the CIB just before and just after, without any other user's change.
-    fileprivate func changeWithKnownResult(
+    func changeWithKnownResult(
         _ operations: [CIBOperation], expecting version: CIBVersion?
     ) throws(CommandFailure) -> (old: CIBDocument, new: CIBDocument) {
         let change = CIBChange(

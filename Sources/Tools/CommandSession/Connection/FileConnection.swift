@@ -119,7 +119,7 @@ package final class FileConnection: ClusterConnection {
 
 extension CommandFailure {
     /// Returns the error for an operation that needs a running cluster but was used on a file.
-    fileprivate static func notRunning(_ what: String, _ path: String) -> CommandFailure {
+    static func notRunning(_ what: String, _ path: String) -> CommandFailure {
         CommandFailure(
             .unavailable, "\(what) requires a running cluster, but the CIB file \(path) is in use",
             advice: "To use the live cluster, omit --file and unset CIB_file and CIB_shadow.")

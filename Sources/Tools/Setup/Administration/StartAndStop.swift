@@ -4,7 +4,7 @@ internal import CRMCommands
 internal import CommandSession
 internal import CorosyncConf
 internal import Glibc
-package import ToolSupport
+internal import ToolSupport
 
 private let allOption = CommandOption("all", "Apply to all nodes")
 
@@ -168,10 +168,10 @@ private func isLocked(_ path: String) -> Bool {
 }
 
 /// What the commands that start, stop and remove nodes share.
-package struct NodeControl {
+struct NodeControl {
     private let session: Session
 
-    package init(_ session: Session) { self.session = session }
+    init(_ session: Session) { self.session = session }
 
     /// Returns the status of the local daemon, or `nil` if nothing answers on its socket.
     func activityIfRunning() throws(CommandFailure) -> NodeStatus? {
@@ -185,7 +185,7 @@ package struct NodeControl {
     /// Splits `names` into the local node and the other nodes. An empty list means all nodes.
     ///
     /// - Parameter ownName: The local node's name, if the caller has already asked the daemon for it.
-    package func select(_ names: [String], ownName: String? = nil) throws(CommandFailure) -> (
+    func select(_ names: [String], ownName: String? = nil) throws(CommandFailure) -> (
         includesLocal: Bool, others: [String]
     ) {
         let known = (try? LocalCorosyncConfiguration(session))?.settings.nodes.map(\.name) ?? []
