@@ -76,7 +76,7 @@ shows() { poll_status | grep -qE "$1"; }
 add_resources() {
     wait_for 180 "Pacemaker" shows 'Online: \[ alpha beta \]'
     at alpha sh -ec 'cibadmin -Q >cib.xml; CIB_file=cib.xml lockstep --force configure load update -
-        cibadmin --replace --scope configuration --xml-file cib.xml' >"$output" 2>&1 <<'END' || fail "cannot configure: $(cat "$output")"
+        cibadmin --replace --scope configuration --xml-file cib.xml' >"$output" 2>&1 <<END || fail "cannot configure: $(cat "$output")"
 property dc-deadtime=10s
 op_defaults timeout=90s
 primitive fence stonith:fence_logged params pcmk_host_list="alpha beta" op monitor interval=60s
@@ -93,6 +93,7 @@ primitive flag ocf:logged:attribute op monitor interval=30s
 primitive app ocf:logged:Dummy op monitor interval=30s
 location app-flag app rule -inf: not_defined opa-flag or opa-flag eq 0
 location flag-home flag 100: beta
+${more_resources:-}
 END
     remember
 }

@@ -81,6 +81,14 @@ test_lost_node() {
     at alpha sh -ec "$(sed -n '/^systemctl stop/,/^mv /p' "$top/docs/how-to/migration.md")" >"$output" 2>&1 ||
         fail "the guide's commands for a lost node failed: $(cat "$output")"
     wait_for 120 "alpha to take over" shows 'app.*Started alpha$'
+    at alpha lockstep configure property batch-limit=17
+    boot beta
+    migrate 107 alpha
+    said "finished without beta"
+    at beta sh -ec "$(grep -A 2 '^lockstep-unit-names off' "$top/docs/how-to/migration.md")" >"$output" 2>&1 ||
+        fail "the guide's commands for a repaired node failed: $(cat "$output")"
+    wait_for 120 "beta to join" shows 'Online: \[ alpha beta \]'
+    [ "$(at beta crm_attribute --quiet --query --name batch-limit)" = 17 ] || fail "a change made without beta was lost"
     check_safety
 }
 

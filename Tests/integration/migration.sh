@@ -24,6 +24,12 @@ survives_power_failure() {
     runs "$1"
 }
 
+keeps_dampening() {
+    at beta attrd_updater --name note --update delayed
+    sleep 2
+    ! at beta cibadmin --query | grep 'value="delayed"' || fail "the attribute has lost its dampening"
+}
+
 test_refusals() {
     at beta sh -ec 'mkdir /run/systemd/system/pacemaker.service.d
         printf "[Service]\nKillMode=mixed\n" >/run/systemd/system/pacemaker.service.d/kill.conf
@@ -66,14 +72,17 @@ test_boot_warning() {
 for suite in ${SUITES:-bookworm}; do
     install_pair "$suite"
     boot alpha beta
-    add_resources
+    more_resources='primitive gateway ocf:pacemaker:ping params name=note dampen=1h host_list=localhost meta target-role=Stopped' add_resources
     test_refusals
     test_rollbacks
     follow_guide alpha lockstep
+    keeps_dampening
     test_boot_warning
     survives_power_failure lockstep
     at alpha lockstep configure property batch-limit=17
     follow_guide beta pacemaker
+    for node in alpha beta; do ! at $node ls /run/lockstep/actions | grep active || fail "$node has kept Lockstep's inventory"; done
+    keeps_dampening
     survives_power_failure pacemaker
     [ "$(at alpha crm_attribute --quiet --query --name batch-limit)" = 17 ] || fail "a change made under Lockstep was lost"
     check_safety

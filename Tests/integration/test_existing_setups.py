@@ -40,3 +40,15 @@ def test_nodes_known_only_by_an_alias_fence_with_a_plugin_whose_parameters_are_a
         primitive device stonith:external/site params $id-ref=model""")
     lab.hosts[1].power_off()
     eventually(lambda: "n2-ring of n1-ring n2-ring" in read_file(f"{lab.shared}/fenced"), "the plugin to be called")
+
+
+def test_forced_start_gets_the_resources_settings_and_returns_while_its_daemon_runs(pair):
+    n1 = pair.hosts[0]
+    n1.write("/usr/lib/ocf/resource.d/site/daemon", """#!/bin/sh
+        [ "$1" = start ] || exit 7
+        sleep 600 &
+        echo "limits: $OCF_RESKEY_CRM_meta_timeout $OCF_RESKEY_CRM_meta_master_max"
+        """)
+    n1.sh("chmod +x /usr/lib/ocf/resource.d/site/daemon")
+    pair.configure("primitive db ocf:site:daemon op start timeout=40s\nclone dbs db meta promotable=true target-role=Stopped")
+    assert "limits: 40000 1" in n1.sh("crm_resource --resource db --force-start")

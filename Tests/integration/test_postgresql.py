@@ -7,6 +7,8 @@ import glob
 import signal
 import time
 
+import pytest
+
 from harness import postgresql, read_file, wait_until
 from harness.postgresql import ADDRESS, KEEPER, SERVER, VERSION
 
@@ -419,3 +421,30 @@ def test_servers_that_cannot_admit_readers_without_more_wal(new_cluster):
     cluster.kill("n1")
     cluster.expect("a commit", cluster.write, 0.5)
     assert not cluster.lost()
+
+
+@pytest.mark.parametrize("catalog, timeout", [("pg_class", 0), *(pytest.param(*case, marks=pytest.mark.long) for case in (("pg_authid", 500), ("pg_proc", 0)))])
+def test_lock_on_a_catalog_prevents_neither_a_promotion_nor_the_release_of_a_standby(new_cluster, catalog, timeout):
+    def in_background(name, statements):
+        cluster.sh(name, f"psql -c '{statements}' </dev/null >/dev/null 2>&1 &", user="postgres")
+
+    cluster = new_cluster()
+    cluster.set_up(settings=f"lock_timeout = {timeout}")
+    # The switch sends the lock to the standby.
+    in_background("n1", f"lock {catalog}; select pg_switch_wal(); select pg_sleep(600)")
+    cluster.expect("the lock on n2", lambda: cluster.sh("n2", "timeout 3 psql -c 'select now()'", user="postgres", check=False).returncode)
+    cluster.power_off("n1")
+    cluster.expect("a commit on n2", cluster.write)
+    cluster.start_nodes()
+    cluster.wait_until_replicating()
+
+    servers = cluster.sql("n2", "select pg_postmaster_start_time()")
+    with cluster.cut_off("n1"):
+        in_background("n2", f"create table holds_the_lock (); lock {catalog}")
+        cluster.expect("the commit to wait", lambda: cluster.sh("n2", "pgrep -f 'TABLE [w]aiting for'", check=False).returncode == 0)
+        cluster.power_off("n1")
+    cluster.expect("a commit without n1", cluster.write)
+    assert cluster.sql("n2", "select pg_postmaster_start_time()") == servers
+
+    cluster.sh("n2", f"echo host all all 10.0.0.9 md5 >>{CONFIGURATION}/pg_hba.conf; psql -c 'select pg_reload_conf()'", user="postgres")
+    expect_status(cluster, "pg_hba.conf has an error")

@@ -139,3 +139,33 @@ def test_addresses_are_checked_changed_and_shared(pair):
     n1.sh("crm unprotect second")
     eventually(lambda: pair.locations("extra") == holders(pair, SERVICE_ADDRESS) == ["n2"], "what was added by hand to keep running")
     assert active_on(pair, "first", "second") == ["n2"] * 2 and n1.status().find("failures/failure") is None
+
+
+def test_nothing_of_an_application_is_left_behind(pair):
+    n1, n2 = pair.hosts
+    add_service(pair, "boss", "KillMode=process", command="/bin/sh -c 'sleep 7001 & (trap \"\" TERM; exec sleep 7002) & exec sleep infinity'")
+    n1.sh("crm configure op_defaults timeout=16s; crm protect boss")
+    n1.sh("pgrep -fx 'sleep 7002'; crm --wait resource move boss n2")
+    n1.sh("pgrep -fx 'sleep 700.'", status=1)
+    n1.sh("crm resource meta boss set leftover-processes keep; crm --wait resource move boss n1")
+    n2.sh("pgrep -fx 'sleep 7001'")
+
+    # A command cannot be watched before it is protected.
+    for host in pair.hosts:
+        host.sh("install -d -o daemon /var/local/jobs")
+    n1.sh("install -m 644 -o daemon /etc/hostname /var/local/jobs/queue.1")
+    command = "crm protect --name jobs --command '/usr/bin/env -C /var/local/jobs sleep 7003'"
+    assert "it stays on n1" in words(n2, f"{command} --user daemon", status=107)
+    assert "running on n1" in words(n1, command)
+    assert pair.fenced() == []
+
+
+def test_file_systems_stay_together_when_their_application_takes_over_an_address(pair):
+    n1, _ = pair.hosts
+    for name in ("first", "second"):
+        add_service(pair, name)
+    for name in ("spool", "state"):
+        add_storage(pair, name, f"/var/local/{name}")
+    n1.sh(f"crm protect first --address {SERVICE_ADDRESS}; crm protect second --address {SERVICE_ADDRESS} --needs spool --needs state")
+    n1.sh("crm protect first --address 10.77.1.51; crm --wait resource ban state n1")
+    assert active_on(pair, "second") == ["n2"]

@@ -27,6 +27,10 @@ package struct UnitOperation: Sendable, Equatable {
     package var usesUnitTimeout: Bool
     /// Whether a recurring monitor would notice that the unit has died just after its start.
     package var isMonitored = true
+    /// The ID of the resource, if the operation may stop the unit.
+    package var stoppedResource: String?
+    /// Whether a stop also ends the processes that the unit's `KillMode` spares.
+    package var endsLeftovers = false
 
     package init(_ kind: Kind, unit: String, usesUnitTimeout: Bool = false) {
         self.kind = kind

@@ -1,4 +1,4 @@
-internal import Agents
+package import Agents
 internal import CIBReading
 package import XMLTree
 
@@ -44,6 +44,11 @@ package struct Inventory: Sendable, Equatable {
     }
 
     subscript(_ resource: String) -> InventoryItem? { items[resource] }
+
+    /// What the journal must remember, so that the next daemon leaves the same resources alone.
+    package var releases: [JournalNote] {
+        items.filter(\.value.isReleased).map { .active($0, item: $1.stored(id: $0).compact()) }
+    }
 
     var lastCall: Int32 { items.values.map(\.lastCall).max() ?? 0 }
 

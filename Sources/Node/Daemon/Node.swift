@@ -459,6 +459,7 @@ extension Node {
         managerSettings.executor.commandProgram = AgentSearchPaths.commandProgram
         managerSettings.executor.interruptedActions = interrupted
         managerSettings.executor.inventory = Inventory(journal: journal.inventory(), isOfFormerCluster: isNewCluster)
+        if isNewCluster { managerSettings.executor.inventory.releases.forEach(journal.note) }
         managerSettings.replication.release = lockstepVersion
         managerSettings.replication.memberTimeout = cluster.lockstep.memberTimeout
         managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))

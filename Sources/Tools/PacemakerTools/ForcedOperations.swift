@@ -1,5 +1,6 @@
 package import Agents
 internal import Basics
+internal import CIB
 internal import CIBReading
 internal import CRMCommands
 internal import CRMSyntax
@@ -35,6 +36,8 @@ private struct ForcedOperation {
     /// The `OCF_CHECK_LEVEL`, or empty for the default.
     var level: String
     var action: String
+    var timeout = Duration.seconds(20)
+    var meta: [String: String] = [:]
 
     init?(_ arguments: Arguments) {
         let actions = [
@@ -55,7 +58,8 @@ private struct ForcedOperation {
         _ agent: AgentReference, of resource: String?, _ parameters: [(name: String, value: String)],
         _ session: Session, _ arguments: Arguments
     ) throws -> Never {
-        var variables = operationVariables(of: resource ?? "test", parameters)
+        var variables = operationVariables(of: resource ?? "test", parameters, timeout: timeout)
+        variables += meta.sorted(by: <).map { ("OCF_RESKEY_CRM_meta_" + $0.replacing("-", with: "_"), $1) }
         if !level.isEmpty { variables.append(("OCF_CHECK_LEVEL", level)) }
         // `pcs resource debug-start --full` passes `--verbose` twice to trace the agent.
         if arguments.values.filter({ $0.option == "verbose" }).count > 1 {
@@ -140,7 +144,7 @@ func forceOperationOfAgent(_ session: Session, _ arguments: Arguments) throws {
 
 /// Runs a forced operation for a resource, if one is requested. For a clone, it uses the cloned primitive.
 func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ arguments: Arguments) throws {
-    guard let operation = ForcedOperation(arguments) else { return }
+    guard var operation = ForcedOperation(arguments) else { return }
     let isClone = ["clone", "master"].contains(resource.name)
     let element = isClone ? resource.child("primitive") ?? resource : resource
     guard element.name == "primitive" else {
@@ -151,6 +155,21 @@ func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ a
         try requireNoInstance(of: element.id ?? id, session, for: operation.title)
     }
     let (agent, parameters) = try agentWithParameters(of: element, session)
+    let reader = ConfigurationReader(try session.connection().document().configuration)
+    if let primitive = reader.primitives().first(where: { $0.id == element.id }) {
+        // Agents tell from this whether they have roles.
+        if let clone = reader.promotableClone(of: primitive) {
+            let limit = clone.meta["promoted-max"] ?? clone.meta["master-max"] ?? "1"
+            operation.meta = ["master-max": limit, "promoted-max": limit]
+        }
+        operation.meta.merge(primitive.meta.filter { !["timeout", "interval"].contains($0.key) }) { $1 }
+    }
+    let configured = element.child("operations")?.children("op").first { $0["name"] == operation.action }
+    if let timeout = (arguments.value("timeout") ?? configured?["timeout"]).flatMap({ Duration(intervalText: $0) }),
+        timeout > .zero
+    {
+        operation.timeout = timeout
+    }
     try operation.run(agent, of: id, parameters, session, arguments)
 }
 

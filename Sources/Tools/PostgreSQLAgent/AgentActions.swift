@@ -111,7 +111,10 @@ private struct AgentActions {
         let began = Instant.now()
         var (connection, refusal) = (SQLConnection?.none, (any Error)?.none)
         do { connection = try server.connect(timeout: timeout * 2 / 3) } catch { refusal = error }
-        if connection == nil, Instant.now() - began > timeout / 2 {
+        // A standby would replay the lock again after a restart.
+        if connection == nil, Instant.now() - began > timeout / 2,
+            !(node.directory.isStandby && server.isCatalogLocked())
+        {
             throw databaseFailure("PostgreSQL does not answer")
         }
         if connection == nil, !node.directory.isStandby, node.directory.hasLostFiles {

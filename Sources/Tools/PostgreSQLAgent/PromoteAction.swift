@@ -22,11 +22,7 @@ struct Promotion {
     private var server: LocalServer { node.server }
 
     func run() throws {
-        // A server that rejects everyone is still recovering, and can be promoted anyway.
-        var connection = try? server.connect()
-        if connection == nil, server.postmaster != nil, server.ping() != PQPING_REJECT {
-            connection = try server.connect()
-        }
+        let connection = try connect()
         node.keeper.kill()
         defer { try? node.keeper.launch(.serving) }
         let row = try connection?.row("SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())")
@@ -58,6 +54,16 @@ struct Promotion {
         }
         let (promoted, result) = try node.read()
         try node.publish(node.primaryCondition(promoted, result, timeline: timeline), promoted, includesDetails: false)
+    }
+
+    /// Returns `nil` for a server that can be promoted without a connection: one that is still recovering, or one on which a
+    /// lock of the lost primary lasts until the promotion.
+    private func connect() throws -> SQLConnection? {
+        if server.isCatalogLocked() { return nil }
+        do { return try server.connect() } catch {
+            let isClosed = server.isCatalogLocked(refusal: reason(for: error)) || server.ping() == PQPING_REJECT
+            return server.postmaster == nil || isClosed ? nil : try server.connect()
+        }
     }
 
     private func checkedState(position: WALPosition) throws -> (DatabaseState, LocalData) {
@@ -105,7 +111,7 @@ struct Promotion {
         var (connection, timeline, isRequested) = (known, UInt32?.none, false)
         let began = Instant.now()
         _ = try waitUntil(within: timeout) {
-            connection = connection ?? (try? server.connect())
+            if connection == nil, isRequested || !server.isCatalogLocked() { connection = try? server.connect() }
             guard let connection else {
                 guard server.postmaster != nil else {
                     throw databaseFailure("PostgreSQL has exited: \(server.lastError ?? "")")

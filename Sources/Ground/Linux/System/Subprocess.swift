@@ -129,7 +129,9 @@ package struct Subprocess: Sendable {
         close(pipe.write)
         let process = try started.get()
         let output: [UInt8]
-        do throws(SystemCallFailure) { output = try drain(pipe.read, timeout: timeout, limit: limit) } catch {
+        do throws(SystemCallFailure) {
+            output = try drain(pipe.read, of: process, timeout: timeout, limit: limit)
+        } catch {
             kill(process, SIGKILL)
             _ = try? Self.wait(for: process)
             throw error
@@ -182,7 +184,9 @@ package struct Subprocess: Sendable {
         }
     }
 
-    private func drain(_ pipe: Int32, timeout: Duration?, limit: Int) throws(SystemCallFailure) -> [UInt8] {
+    private func drain(_ pipe: Int32, of process: Int32, timeout: Duration?, limit: Int) throws(SystemCallFailure)
+        -> [UInt8]
+    {
         let deadline = timeout.map { ContinuousClock.now + $0 }
         var output: [UInt8] = []
         var buffer = [UInt8](repeating: 0, count: 64 << 10)
@@ -190,9 +194,12 @@ package struct Subprocess: Sendable {
             let remaining = deadline.map { ($0 - .now) / .milliseconds(1) }
             if let remaining, remaining < 0 { throw SystemCallFailure(program, code: ETIMEDOUT) }
             var request = pollfd(fd: pipe, events: Int16(POLLIN), revents: 0)
-            poll(&request, 1, remaining.map { Int32(min($0 + 1, 60_000)) } ?? -1)
+            // A daemon that the program has started may keep the pipe open.
+            let isOver =
+                poll(&request, 1, Int32(min(remaining ?? 500, 500)) + 1) == 0
+                && ProcessStatus(process)?.hasExited == true
             let count = read(pipe, &buffer, buffer.count)
-            if count == 0 { return output }
+            if count == 0 || count < 0 && isOver { return output }
             if count < 0, errno != EINTR, errno != EAGAIN { throw .latest("cannot read the output of \(program)") }
             output += buffer.prefix(max(0, count))
         }

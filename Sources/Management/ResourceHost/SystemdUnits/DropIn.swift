@@ -12,6 +12,7 @@ internal import Synchronization
 /// - Source: systemd.unit(5), "Before=": units are stopped in reverse order.
 package struct DropIn {
     static let fileName = "50-lockstep.conf"
+    static let daemonUnit = "lockstepd.service"
     /// The threads that run operations and that watch units both write these files.
     private static let lock = Mutex(())
 
@@ -32,7 +33,7 @@ package struct DropIn {
                 rmdir(directory)
                 return false
             }
-            var text = "# Present while the cluster manages this unit.\n[Unit]\nBefore=lockstepd.service\n"
+            var text = "# Present while the cluster manages this unit.\n[Unit]\nBefore=\(Self.daemonUnit)\n"
             if control == .managed, unit.hasSuffix(".service") { text += "[Service]\nRestart=no\n" }
             let previous = try? File.readText(path, limit: 4096)
             guard previous != text, mkdir(directory, 0o755) == 0 || errno == EEXIST else { return false }

@@ -5,7 +5,12 @@ internal import Basics
 ///
 /// - Source: docs/reference/systemd-resources.md.
 struct UnitProcedure {
-    enum Request: Equatable { case resetFailed, reload, start, stop, reloadUnit }
+    enum Request: Equatable {
+        case resetFailed, reload, start, stop, reloadUnit
+        case stopOutOfOrder, terminateProcesses, killProcesses
+        /// These ask a question; see `answered`.
+        case listJobs, listProcesses
+    }
 
     enum Step: Equatable {
         /// Calls systemd, and then asks for the next step.
@@ -20,6 +25,9 @@ struct UnitProcedure {
     /// How long a probe waits for a unit to settle. The transition waits for the probe.
     private static let probeWait = Duration.seconds(15)
 
+    /// How long leftover processes may take to exit after SIGTERM.
+    private static let leftoverGrace = Duration.seconds(30)
+
     private let operation: UnitOperation
     private let began: Instant
     private let usesDropIn: Bool
@@ -31,6 +39,11 @@ struct UnitProcedure {
     private var refusal: (code: ResultCode, reason: String)?
     /// When the unit was first seen running after the start.
     private var upSince: Instant?
+    /// The answers to the last questions, until they have been acted on.
+    private var isDeadlocked: Bool?
+    private var hasProcesses: Bool?
+    /// When the processes that have been terminated are killed.
+    private var killTime: Instant?
 
     init(_ operation: UnitOperation, timeout: Duration, usesDropIn: Bool, at now: Instant) {
         self.operation = operation
@@ -58,9 +71,22 @@ struct UnitProcedure {
         return now < deadline ? step : .finish(timedOut(unit.state))
     }
 
+    /// Notes the list with which systemd has answered a request.
+    mutating func answered(_ request: Request, with rows: [BusValue]) {
+        switch request {
+        case .listProcesses: hasProcesses = !rows.isEmpty
+        case .listJobs:
+            // A job is its ID, unit, type and state.
+            let running = rows.map { $0.elements.dropFirst().prefix(3).map(\.text) }.filter { $0.last == "running" }
+            isDeadlocked = running == [[DropIn.daemonUnit, "stop", "running"]]
+        default: break
+        }
+    }
+
     /// Notes that systemd has refused a request.
     mutating func refused(_ request: Request, name: String, message: String) {
-        guard request != .resetFailed, request != .reload else { return }
+        // systemd unloads a stopped unit once it has no processes.
+        guard [.start, .stop, .reloadUnit].contains(request) else { return answered(request, with: []) }
         let codes: [String: ResultCode] = [
             "NoSuchUnit": .notInstalled, "UnitMasked": .notInstalled, "AccessDenied": .insufficientPrivileges,
             "InteractiveAuthorizationRequired": .insufficientPrivileges,
@@ -131,19 +157,40 @@ struct UnitProcedure {
     private mutating func stop(_ state: UnitState, _ now: Instant) -> Step {
         // A unit that has crashed is stopped too, because that stops the units that are part of it.
         guard let requested = requests.last else { return requestStop(now) }
-        if state.isAtRest { return state.hasSurvivors ? .wait : finish(.ok) }
+        if state.isAtRest { return state.hasSurvivors ? .wait : endLeftovers(state, now) }
         if state.activeState == "deactivating" { return .wait }
         if let refusal { return .finish(Self.outcome(.genericError, refusal.reason)) }
         // While the daemon is being stopped, the job waits for it until systemd has forgotten the drop-in.
         if state.hasJob, usesDropIn, state.hasDropIn, reloads < 3, now - requested > .milliseconds(200) {
             return reload()
         }
-        if state.hasJob, !state.isStarting { return .wait }
+        if state.hasJob, !state.isStarting { return now - requested > .seconds(1) ? awaitJob() : .wait }
         // The stop has failed, as that of a busy mount does, or someone has started the unit again.
         guard requests.count < Self.attempts.count else {
             return state.hasJob ? .wait : fail("is still active after its stop")
         }
         return now < requested + Self.attempts.stopPause ? .wait : requestStop(now)
+    }
+
+    /// At a shutdown, the job may wait for another of the cluster's units, which waits for the daemon, which waits for this stop.
+    private mutating func awaitJob() -> Step {
+        guard let isStuck = isDeadlocked.take() else { return .call(.listJobs) }
+        if isStuck { isDeadlocked = false }
+        return isStuck ? .call(.stopOutOfOrder) : .wait
+    }
+
+    private mutating func endLeftovers(_ state: UnitState, _ now: Instant) -> Step {
+        guard state.mayHaveSurvivors || operation.endsLeftovers && state.sparesChildren else { return finish(.ok) }
+        guard let isAnyLeft = hasProcesses.take() else { return .call(.listProcesses) }
+        guard isAnyLeft else { return finish(.ok) }
+        if state.mayHaveSurvivors { return .wait }
+        guard let due = killTime else {
+            killTime = now + min(Self.leftoverGrace, (deadline - now) / 2)
+            return .call(.terminateProcesses)
+        }
+        guard now >= due, state.sendsSIGKILL else { return .wait }
+        killTime = now + .seconds(1)
+        return .call(.killProcesses)
     }
 
     private mutating func requestStop(_ now: Instant) -> Step {
@@ -207,7 +254,9 @@ struct UnitProcedure {
     private var limit: String { "\((deadline - began).components.seconds)s" }
 
     private func timedOut(_ state: UnitState) -> AgentOutcome {
-        let now = state.hasSurvivors ? "has processes" : state.isDown ? "waits for a job" : "is \(state.activeState)"
+        let now =
+            state.mayHaveSurvivors || killTime != nil
+            ? "has processes" : state.isDown ? "waits for a job" : "is \(state.activeState)"
         var outcome = AgentOutcome(.timedOut, errorOutput: "after \(limit), \(operation.unit) still \(now)")
         outcome.activity = .systemdJob
         return outcome

@@ -1,5 +1,6 @@
 package import Agents
 internal import Basics
+internal import Glibc
 package import Linux
 
 /// Carries out operations of the `systemd` class on an event loop, without blocking. `UnitProcedure` decides the steps.
@@ -117,10 +118,15 @@ package final class UnitRunner<Key: Hashable> {
             case .start: .manager("StartUnit", .string(unit), .string("replace"))
             case .stop: .manager("StopUnit", .string(unit), .string("replace"))
             case .reloadUnit: .manager("ReloadUnit", .string(unit), .string("fail"))
+            case .stopOutOfOrder: .manager("StopUnit", .string(unit), .string("ignore-dependencies"))
+            case .terminateProcesses: .manager("KillUnit", .string(unit), .string("all"), .int32(SIGTERM))
+            case .killProcesses: .manager("KillUnit", .string(unit), .string("all"), .int32(SIGKILL))
+            case .listJobs: .manager("ListJobs")
+            case .listProcesses: .manager("GetUnitProcesses", .string(unit))
             }
         runs[key]?.call = bus.call(method, until: deadline(of: run)) { [unowned self] reply in
             switch reply {
-            case .success: break
+            case .success(let values): runs[key]?.procedure.answered(request, with: values.first?.elements ?? [])
             case .failure(.refused(let name, let text)):
                 runs[key]?.procedure.refused(request, name: name, message: text)
             case .failure(let failure): return finish(key, failure)

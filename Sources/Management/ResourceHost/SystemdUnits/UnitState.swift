@@ -32,9 +32,10 @@ package struct UnitState: Sendable, Equatable {
     /// How the main process ended: a `CLD_*` code of waitid(2), with the exit status or signal.
     private var exitCode: UInt64 = 0
     private var exitStatus: UInt64 = 0
-    private var tasks: UInt64 = 0
+    /// `nil` if systemd does not count them.
+    private var tasks: UInt64? = 0
     private var killMode = "control-group"
-    private var sendsSIGKILL = true
+    private(set) var sendsSIGKILL = true
 
     init() {}
 
@@ -53,7 +54,7 @@ package struct UnitState: Sendable, Equatable {
         }
         if let code = properties["ExecMainCode"]?.number { exitCode = code }
         if let status = properties["ExecMainStatus"]?.number { exitStatus = status }
-        if let count = properties["TasksCurrent"]?.number { tasks = count == .max ? 0 : count }
+        if let count = properties["TasksCurrent"]?.number { tasks = count == .max ? nil : count }
         if let flag = properties["NeedDaemonReload"] { needsReload = flag == .bool(true) }
         if let flag = properties["SendSIGKILL"] { sendsSIGKILL = flag == .bool(true) }
         if let paths = properties["DropInPaths"]?.elements {
@@ -90,9 +91,11 @@ package struct UnitState: Sendable, Equatable {
     var isActiveAtOnce: Bool { ["simple", "exec", "idle"].contains(serviceType) }
 
     /// Whether systemd has given up on processes that did not stop in time. That is what `SendSIGKILL=no` asks for.
-    var hasSurvivors: Bool {
-        isDown && result == "timeout" && tasks > 0 && (!sendsSIGKILL || ["control-group", "mixed"].contains(killMode))
-    }
+    var hasSurvivors: Bool { mayHaveSurvivors && tasks != nil }
+    var mayHaveSurvivors: Bool { isDown && result == "timeout" && tasks != 0 && (!sendsSIGKILL || !sparesChildren) }
+
+    /// Whether a stop ends at most the main process, as with `KillMode=process` and every init script.
+    var sparesChildren: Bool { !["control-group", "mixed"].contains(killMode) }
 
     /// Whether someone sent SIGKILL or SIGTERM to the main process, which says nothing about this node.
     var wasKilled: Bool { exitCode == 2 && [9, 15].contains(exitStatus) && result != "oom-kill" }

@@ -17,6 +17,11 @@ struct LeftoverSettings: Sendable {
         }
         deleted.merge(configured) { $1 }
         configured = cluster.values(ofMetaAttribute: "leftover-processes")
+        // `crm protect` promises that nothing of an application runs on two nodes.
+        for each in cluster.primitives(ifAnyUses: DataPolicy.attribute)
+        where each.meta[DataPolicy.attribute] != nil && each.element["class"] == "systemd" {
+            if configured[each.id]?.lowercased() != "keep" { configured[each.id] = "terminate" }
+        }
         guard !deleted.isEmpty else { return }
         cluster.configuration.plain.configuration.child("resources")?.forEachDescendant {
             if $0.name == "primitive", let id = $0["id"] { deleted[id] = nil }
@@ -24,11 +29,15 @@ struct LeftoverSettings: Sendable {
     }
 
     func applied(to invocation: AgentInvocation) -> AgentInvocation {
-        guard let containment = invocation.containment, containment.step == .stop else { return invocation }
-        let primitive = baseName(containment.resource)
-        let value = deleted[primitive] ?? configured[primitive]
+        func setting(_ resource: String) -> String? { deleted[baseName(resource)] ?? configured[baseName(resource)] }
         var invocation = invocation
-        invocation.containment?.leftovers = KnownAgent(containment.agent).leftovers(setting: value)
+        if let containment = invocation.containment, containment.step == .stop {
+            invocation.containment?.leftovers = KnownAgent(containment.agent).leftovers(
+                setting: setting(containment.resource))
+        }
+        if let resource = invocation.unitOperation?.stoppedResource {
+            invocation.unitOperation?.endsLeftovers = setting(resource)?.lowercased() == "terminate"
+        }
         return invocation
     }
 }

@@ -10,7 +10,7 @@ extension UnitDefaults {
         guard meta["timeout"] == nil else { return }
         meta[UnitOperation.unitTimeoutFlag] = "true"
         // This is for remote nodes and older releases. The timeout of a recurring operation is part of its digest.
-        if !isRecurring { meta["timeout"] = String(UnitOperation.defaultTimeout.milliseconds) }
+        if !isRecurring { meta["timeout"] = "\(UnitOperation.defaultTimeout.milliseconds)ms" }
     }
 }
 

@@ -104,7 +104,10 @@ struct DataSearch {
     }
 
     /// Adds the database files at and below some paths, and the files there that have changed since a time after the epoch.
-    mutating func add(workplaces: [String], changedSince start: Duration? = nil) {
+    ///
+    /// - Parameter user: The application's account, if it is not running. Its files count too, unless that is root.
+    mutating func add(workplaces: [String], changedSince start: Duration? = nil, ownedBy user: String? = nil) {
+        let owner = user.flatMap { Account(name: $0)?.number }
         let system = ["/etc", "/bin", "/sbin", "/lib", "/usr/bin", "/usr/sbin", "/usr/lib", "/usr/share"]
         var pending = workplaces.uniqued.prefix(100).map { (path: resolvedPath($0), depth: 0) }[...]
         while budget > 0, let (path, depth) = pending.popFirst() {
@@ -119,8 +122,8 @@ struct DataSearch {
                     $0 == ".local" || !$0.hasPrefix(".") && !["node_modules", "venv", "vendor"].contains($0)
                 }
                 pending += names.prefix(max(0, budget - pending.count)).map { ("\(path)/\($0)", depth + 1) }
-            } else if let file, let start, file.st_mode & (S_IFMT | S_IXUSR) == S_IFREG,
-                Duration(file.st_mtim) >= start,
+            } else if let file, file.st_mode & (S_IFMT | S_IXUSR) == S_IFREG,
+                start.map({ Duration(file.st_mtim) >= $0 }) ?? (owner != 0 && file.st_uid == owner),
                 !Self.sourceEndings.contains(where: path.hasSuffix),
                 !configuration.contains(where: { isPath(path, within: $0) })
             {

@@ -155,9 +155,11 @@ final class Inspection {
                 each.addDirectories(to: &search)
                 search.add(processes: processes.processes.values.filter { $0.otherUnit == each.name }.map(\.status))
             }
-        case .command(let line, _, let directory):
+        case .command(let line, let user, let directory):
             guard addsData else { break }
-            search.add(workplaces: DataSearch.paths(in: line) + [directory].compactMap(\.self))
+            search.add(
+                workplaces: DataSearch.paths(in: line) + [directory].compactMap(\.self),
+                ownedBy: node.active.contains(application.id) ? nil : user)
             search.add(processes: ProcessLedger(labels: labels).census(of: application.id, in: processes).launched)
         case .container(let name):
             guard let container = try ContainerInspection(name) else { break }

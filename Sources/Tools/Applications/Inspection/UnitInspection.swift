@@ -89,7 +89,9 @@ struct UnitInspection {
         for path in writable.filter({ !isPath($0, within: "/etc") }) + conventional where fileExists(path) {
             search.add(written: path)
         }
-        search.add(workplaces: words(["WorkingDirectory", "ExecStart", "Environment"]).flatMap(DataSearch.paths))
+        search.add(
+            workplaces: words(["WorkingDirectory", "ExecStart", "Environment"]).flatMap(DataSearch.paths),
+            ownedBy: values["ActiveState"] == "active" || !keepsRunning ? nil : values["User"])
     }
 
     /// Returns the package that has installed a file, with its directories in /var/lib.

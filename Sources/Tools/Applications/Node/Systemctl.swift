@@ -28,7 +28,7 @@ final class UnitSettings {
     static let dependencies = ["Requires", "BindsTo", "Requisite", "Wants", "Upholds", "PartOf"]
     private static let others = [
         "Id", "LoadState", "Type", "RemainAfterExit", "PIDFile", "FragmentPath", "User", "DynamicUser",
-        "StateDirectory",
+        "ActiveState", "StateDirectory",
         "ReadWritePaths", "WorkingDirectory", "ExecStart", "Environment", "RootDirectory", "RootImage", "BindPaths",
         "BindReadOnlyPaths",
     ]

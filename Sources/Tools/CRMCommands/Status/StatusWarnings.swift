@@ -166,7 +166,7 @@ package struct StatusWarnings {
         return
             "\(names) \(nodes.count == 1 ? "is" : "are") running Pacemaker, so Lockstep does not fence nodes or start "
             + "resources. To finish the migration, set maintenance-mode=true in both Pacemaker and Lockstep, then run on "
-            + "\(names): systemctl disable --now pacemaker corosync; lockstep cluster start"
+            + "\(names): systemctl disable --now pacemaker corosync; lockstep cluster enable; lockstep cluster start"
     }
 
     /// Returns a warning if a member would stay out of the cluster after a reboot.

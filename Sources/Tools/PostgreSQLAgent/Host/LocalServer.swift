@@ -128,6 +128,24 @@ struct LocalServer {
         return maps.split(separator: "\n").contains { $0.contains("/PostgreSQL.") && $0.hasSuffix("(deleted)") }
     }
 
+    /// Returns whether a lock on a catalog, as from `VACUUM FULL`, keeps the agent out. A session that the agent has given up
+    /// keeps waiting for it, unless `lock_timeout` has ended its login.
+    ///
+    /// - Parameter refusal: Why the last attempt to connect has failed.
+    func isCatalogLocked(refusal: String? = nil) -> Bool {
+        refusal?.contains("lock timeout") == true
+            || processes.map(\.activity).contains {
+                $0.starts(with: [settings.user[...], "postgres"]) && $0.last == "waiting"
+            }
+    }
+
+    /// Whether a commit is waiting for a standby.
+    var hasWaitingCommit: Bool {
+        processes.map(\.activity).contains {
+            $0.suffix(3).starts(with: ["waiting", "for"]) && $0.last?.contains("/") == true
+        }
+    }
+
     /// For a standby, whether it lacks the `ServerOptions`.
     var wasStartedByHand: Bool {
         let words = postmaster.map { procStrings("/proc/\($0.id)/cmdline") } ?? []
@@ -148,7 +166,8 @@ struct LocalServer {
             "host": hasSocket ? sockets : "localhost", "port": String(port),
             "user": settings.user, "dbname": "postgres", "application_name": "lockstep agent",
             "connect_timeout": String(max(2, timeout.components.seconds)),
-            "options": "-c statement_timeout=0 -c log_statement=none -c log_min_duration_statement=-1 "
+            "options":
+                "-c statement_timeout=0 -c lock_timeout=0 -c log_statement=none -c log_min_duration_statement=-1 "
                 + "-c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed "
                 + "-c client_min_messages=error -c search_path=pg_catalog",
         ])

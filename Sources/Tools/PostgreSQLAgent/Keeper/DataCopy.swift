@@ -11,6 +11,8 @@ struct DataCopy {
 
     private let directory: DataDirectory
     private let sizes: [String: UInt64]
+    /// Room for the two WAL files that even a copy of an idle database needs.
+    private static let walReserve: UInt64 = 32 << 20
     /// Where `pg_wal` will point, if it is a symbolic link.
     private let walDirectory: String?
     private var tablespaces: [String] { sizes.keys.filter { !$0.isEmpty }.sorted() }
@@ -43,6 +45,10 @@ struct DataCopy {
                 }
                 return isAccessible(parent, W_OK)
                     ? nil : "a new copy of \(path) needs the directory \(parent), which \(user.name) must own"
+            }
+            if let place = walDirectory.map(parentDirectory), let free = freeSpace(at: place), free < Self.walReserve {
+                problems.append(
+                    "a new copy needs \(Self.walReserve.sizeText) for WAL in \(place), where \(free.sizeText) are free")
             }
             for (location, size) in sizes.sorted(by: { $0.key < $1.key }) {
                 let place = location.isEmpty ? parentDirectory(of: directory.path) : location

@@ -1,5 +1,6 @@
 internal import APIClient
 internal import Basics
+internal import CIBReading
 internal import CLibPQ
 internal import Glibc
 internal import Linux
@@ -29,6 +30,8 @@ final class Keeper {
     private var mistake: String?
     private var nextInspection = Instant.now() + .seconds(2)
     private var hasSeenCrash = false
+    /// When to connect although a catalog seems to be locked. The waiting session may be an administrator's.
+    private var nextAttempt = Instant.origin
     private var nextDetails = Instant.origin
     private var nextAdmission = Instant.origin
 
@@ -65,12 +68,14 @@ final class Keeper {
             condition.details.text = mistake ?? condition.details.text
             if let refusal {
                 condition.details.text = refusal
-                if condition.report.state != .primary { condition.score = nil }
+                if condition.report.state != .primary, !node.server.isCatalogLocked(refusal: refusal) {
+                    condition.score = nil
+                }
             }
             lastProblem = nil
         } catch {
             complain(reason(for: error))
-            (connection, primary) = (nil, nil)
+            (connection, primary, nextAttempt) = (nil, nil, .now() + .seconds(30))
             // What was published stays true: a server that does not answer is the monitor's business.
             guard let previous else { return }
             condition = ServerCondition(previous.state, because: reason(for: error))
@@ -109,13 +114,24 @@ final class Keeper {
             guard state.facts.isUnmanaged else { return nil }
             return ServerCondition(node.directory.isStandby ? .stopped : .primary, because: "it is shutting down")
         }
-        if !isRunning { connection = nil } else if connection == nil { connection = connect() }
+        if !isRunning {
+            connection = nil
+        } else if connection == nil, !node.server.isCatalogLocked() || nextAttempt <= .now() {
+            connection = connect()
+            nextAttempt = .now() + .seconds(30)
+        }
         guard let connection else {
             (primary, mistake) = (nil, nil)
             if isRunning, !node.directory.isStandby {
                 // A primary is recovering from the crash of one of its processes, or was started by hand.
                 let timeline = state.facts.reports[state.facts.node]?.timeline
-                return node.primaryCondition(state, data, timeline: timeline)
+                let condition = node.primaryCondition(state, data, timeline: timeline)
+                if condition.score != nil, timeline == state.facts.record?.timelines.last,
+                    refusal != nil || node.server.isCatalogLocked(), node.server.hasWaitingCommit
+                {
+                    try PrimaryDuty(node).releaseLostStandbys(state)
+                }
+                return condition
             }
             // The daemon may not be watching a server that this process has started.
             hasSeenCrash =
@@ -132,7 +148,7 @@ final class Keeper {
             nextInspection = min(nextInspection, .now() + .seconds(2))
         }
         let isDue = nextInspection <= .now()
-        if isDue { inspectConfiguration() }
+        if isDue { inspectConfiguration(connection) }
         guard let timeline = try connection.primaryTimeline() else {
             primary = nil
             let condition = try standby.look(connection, state, data)
@@ -146,11 +162,17 @@ final class Keeper {
     }
 
     /// A running server and an open connection hide mistakes until the next restart, which would then be an outage.
-    private func inspectConfiguration() {
+    private func inspectConfiguration(_ connection: SQLConnection) {
         _ = connect()
         mistake =
             (try? node.server.configured("port")) == nil
             ? "its configuration has an error, so it would not start again" : nil
+        // A rule that has a type despite its error is only ineffective.
+        if let line = try? connection.query(
+            "SELECT line_number FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL"
+        ).first {
+            mistake = "line \(line[0]) of its pg_hba.conf has an error, so it would not start again"
+        }
         nextInspection = .now() + .seconds(mistake ?? refusal == nil ? 60 : 2)
     }
 

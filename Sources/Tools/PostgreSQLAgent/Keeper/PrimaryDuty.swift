@@ -86,6 +86,25 @@ final class PrimaryDuty {
 
     // MARK: - Synchronous replication
 
+    /// Stops waiting for the nodes that no longer report a standby, without a connection. A waiting commit keeps its locks,
+    /// which may be what keeps the agent out.
+    func releaseLostStandbys(_ state: DatabaseState) throws {
+        let awaited = AwaitedStandbys(setting: try node.server.configured("synchronous_standby_names"))
+        let senders = state.facts.reports.filter { $1.state == .standby }.mapValues { _ in
+            PrimaryView.Sender(isStreaming: false, flushed: 0)
+        }
+        let view = PrimaryView(position: 0, awaited: awaited, isAwaitedVerified: false, senders: senders)
+        for step in standbys.steps(view, state.facts, at: .now()) {
+            switch step {
+            case .record(let record): try node.record(record, over: state)
+            case .await(let awaited):
+                try node.directory.configure(node.directory.settings(awaiting: awaited))
+                node.server.reload()
+            case .verifyAwaited, .disconnect, .promote, .resume: break
+            }
+        }
+    }
+
     private func view(_ connection: SQLConnection, _ state: DatabaseState, _ details: inout NodeDetails) throws
         -> (view: PrimaryView, impostors: [WALSender])
     {
@@ -155,7 +174,7 @@ final class PrimaryDuty {
             switch step {
             case .record(let record):
                 // The standbys also seem to be gone when it is the primary that is crashing or shutting down.
-                guard node.server.ping() == PQPING_OK else { return }
+                guard node.server.ping() == PQPING_OK || node.server.isCatalogLocked() else { return }
                 try node.record(record, over: state)
             case .await(let awaited):
                 var values = node.directory.settings(awaiting: awaited)

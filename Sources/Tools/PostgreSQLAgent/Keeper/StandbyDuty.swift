@@ -368,10 +368,12 @@ final class StandbyDuty {
     private func follow(_ primary: RemotePrimary, _ facts: ClusterFacts) throws {
         let count = attempts?.term == primary.term ? attempts?.count ?? 0 : 0
         attempts = (primary.term, count + 1)
-        try primary.reserveSlot(evicts: count == 0)
+        // After a link has failed, the connection over it still holds the slot.
+        let hasMoved = try pointAtPrimary(facts)
+        try primary.reserveSlot(evicts: count == 0 || hasMoved)
         try node.directory.timelines.fillGaps(in: primary.source.history.timelines)
         // A reload also ends the server's pause between two attempts.
-        if try pointAtPrimary(facts) || count < 20 { server.reload() }
+        if hasMoved || count < 20 { server.reload() }
     }
 
     // MARK: - Repairing

@@ -37,7 +37,7 @@ private func migrate(_ session: Session, _ arguments: Arguments) throws {
     let isDryRun = arguments.has("dry-run")
     let states = try survey(cluster, claims: !isDryRun, session)
     var record = states.compactMap(\.record).max { $0.serial < $1.serial }
-    if record != nil, try isManagingResources(cluster, states) {
+    if let found = record, try hasEnded(found, cluster, states) || isManagingResources(cluster, states) {
         // That migration had not changed anything yet, or was complete. Its CIB may be out of date by now.
         record = nil
         for node in cluster.nodes where !isDryRun { try node.removeRecord() }
@@ -70,6 +70,20 @@ private func survey(_ cluster: MigratingCluster, claims: Bool, _ session: Sessio
         session.console.error("\(error)")
         throw Migration(record, of: cluster, session).unfinished()
     }
+}
+
+/// Every node has a record before the CIB is saved, so a node without one has seen the end of that migration.
+///
+/// - Throws: If it was finished by hand without some nodes. Resuming it would put back their outdated CIB.
+private func hasEnded(_ record: MigrationRecord, _ cluster: MigratingCluster, _ states: [MigrationNode.State]) throws
+    -> Bool
+{
+    guard record.cib != nil, let finished = states.first(where: { $0.record == nil }) else { return false }
+    if finished.running != nil, states.allSatisfy({ $0.running == finished.running }) { return true }
+    let late = zip(cluster.nodes, states).filter { $1.record != nil }.map(\.0.name)
+    throw CommandFailure(
+        .unsafe, "the migration was finished without \(list(late, last: "and")), whose saved CIB is out of date",
+        advice: "Nothing was changed. Follow \"If a node does not come back\" in the migration guide.")
 }
 
 /// Returns whether one stack is running on all nodes, with the real configuration and outside maintenance mode.

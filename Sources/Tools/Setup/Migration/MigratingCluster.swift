@@ -147,6 +147,12 @@ struct MigratingCluster {
                 "\($0.name) is not set on \($0.node)"
             }
         }
+        let delays = saved.dampening.filter { name, _ in attributes.contains { $0.name == name } }.map {
+            "attrd_updater --name=\(shellWord($0.name)) --update-delay --delay=\(shellWord($0.delay))\n"
+        }
+        if !delays.isEmpty {
+            try local.change("sh -e", to: "restore the dampening of attributes", input: delays.joined())
+        }
     }
 
     /// Replaces the staging configuration with that of `saved`, keeping the options that describe the running stack.

@@ -1,5 +1,6 @@
 internal import Basics
 internal import CIB
+internal import CIBReading
 internal import CorosyncConf
 internal import Incidents
 internal import Scheduler
@@ -80,6 +81,13 @@ struct MigrationChecks {
                     "\(resource.name) uses ocf:lockstep:PostgreSQL, which needs Lockstep's daemon. First run: crm unprotect \(resource.name)"
                 )
             }
+        }
+        for unit in cib.unitsWithoutStopTimeout {
+            let text =
+                "Pacemaker fences the node if \(unit.id) takes over 20 s to stop, whatever its unit allows. "
+                + "To give it longer, run: lockstep configure op_defaults timeout=100s"
+            // Any other resource has probably run under Pacemaker like this.
+            if unit.meta[DataPolicy.attribute] == nil { warnings.append(text) } else { risks.append(text) }
         }
         for alert in cib.document.section(.alerts)?.children ?? [] where alert["path"] == NoticeRecipient.path {
             risks.append("Pacemaker cannot send the notifications of the alert \(alert.id ?? ""). Remove it.")

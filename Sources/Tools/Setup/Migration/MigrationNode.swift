@@ -118,6 +118,8 @@ struct MigrationNode: ProcedureNode {
                     { echo '[Service]'; echo Restart=no; } >>"${file%/*}/50-\(stack.rawValue).conf" ;; esac
                 rm "$file"
             done
+            # Lockstep does not see what Pacemaker starts and stops.
+            rm -f \(NodeDirectory.system.runningActions)/*.active
             lockstep-unit-names \(stack == .lockstep ? "on" : "off")
             sync -f /etc/systemd/system
             mkdir -p -m 700 \(stack.cibDirectory); cd \(stack.cibDirectory)

@@ -1,10 +1,44 @@
 internal import Basics
 internal import CIB
+internal import CIBReading
 internal import Scheduler
 internal import XMLTree
 
 /// The documents that a migration derives from a CIB.
 extension ObservedCIB {
+    /// The delays that Pacemaker's agents have given their attributes. No tool can read a delay, and only a start sets it.
+    ///
+    /// - Source: the agents of Pacemaker 2.1.5.
+    var dampening: [(name: String, delay: String)] {
+        let defaults = [
+            "ping": ("pingd", "5s"), "pingd": ("pingd", "5s"), "ifspeed": ("ifspeed", "5s"),
+            "HealthCPU": ("#health-cpu", "30s"),
+            "HealthIOWait": ("#health-iowait", "5s"), "HealthSMART": ("#health-smart", "5s"),
+        ]
+        let reader = ConfigurationReader(NormalizedConfiguration(document).plain.configuration)
+        return reader.primitives().compactMap { primitive in
+            guard let (name, delay) = defaults[primitive.element["type"] ?? ""] else { return nil }
+            func parameter(_ name: String) -> String? {
+                reader.parameters(of: primitive).first { $0.name == name }?.value
+            }
+            return (parameter("name") ?? name, parameter("dampen") ?? delay)
+        }
+    }
+
+    /// The units that take their stop timeout from systemd.
+    var unitsWithoutStopTimeout: [ConfiguredPrimitive] {
+        func hasTimeout(_ element: XMLElement?) -> Bool {
+            var isFound = element?["timeout"] != nil
+            element?.forEachDescendant { if $0["name"] == "timeout" { isFound = true } }
+            return isFound
+        }
+        let configuration = NormalizedConfiguration(document).plain.configuration
+        if hasTimeout(configuration.child("op_defaults")) { return [] }
+        return ConfigurationReader(configuration).primitives { $0["class"] == "systemd" }.filter {
+            !hasTimeout($0.element.child("operations")?.children.first { $0["name"] == "stop" })
+        }
+    }
+
     /// The ID of an empty property set that identifies a staging CIB.
     private static let stagingMark = "migration-in-progress"
 

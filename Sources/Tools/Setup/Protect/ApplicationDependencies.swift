@@ -1,5 +1,6 @@
 internal import Agents
 internal import Applications
+internal import CIB
 internal import CIBReading
 internal import CRMSyntax
 internal import CommandSession
@@ -70,7 +71,12 @@ extension ConfigurationDraft {
         let present = old.map { Dependency.all(of: $0, in: before) } ?? []
         let (added, removed) = (wanted.filter { !present.contains($0) }, present.filter { !wanted.contains($0) })
         let tiePrefix = "\(id)-keeps-"
-        if !(added + removed).isEmpty {
+        // The ties to an address go when another application takes it over.
+        let hasLostTie = (base.configuration.child("constraints")?.children ?? []).compactMap(\.id).contains {
+            $0.hasPrefix(tiePrefix) && configuration.firstDescendant(id: $0) == nil
+        }
+        let isChanged = hasLostTie || !(added + removed).isEmpty
+        if isChanged {
             removeConstraints { constraint in
                 constraint.id?.hasPrefix(tiePrefix) == true
                     || [id, top].contains(constraint["then"] ?? constraint["rsc"])
@@ -99,7 +105,7 @@ extension ConfigurationDraft {
         } else if removed.contains(where: \.isFollowed) {
             for holder in [id, top] { try set(["critical": nil], in: "meta_attributes", of: holder) }
         }
-        if !(added + removed).isEmpty { try tie(wanted.filter(\.isPlaced), of: id, prefix: tiePrefix, catalog) }
+        if isChanged { try tie(wanted.filter(\.isPlaced), of: id, prefix: tiePrefix, catalog) }
     }
 
     private static func check(_ need: Dependency, of application: Application, _ catalog: ApplicationCatalog)

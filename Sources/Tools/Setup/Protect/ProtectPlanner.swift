@@ -157,6 +157,20 @@ struct ProtectPlanner {
         return late
     }
 
+    /// Lets a new application start where data that was not found is most likely to be, which is usually this node.
+    func preferFirstNode(in draft: inout ConfigurationDraft, _ survey: NodeSurvey) throws(CommandFailure) {
+        guard existing == nil, survey.place == nil, !application.isOnAllNodes,
+            Dependency.all(of: application, in: draft.catalog).allSatisfy({ !$0.isPlaced })
+        else { return }
+        let holders = survey.inspection.nodes(.storedData, id)
+        let node = holders.count == 1 ? holders[0] : activity.node
+        let values = ConfigurationReader(draft.configuration).values(
+            of: try draft.requireNode(node), in: "instance_attributes")
+        let all = Set(LastRan.applications(in: values[LastRan.attribute])).union([id])
+        try draft.setValue(
+            LastRan.attribute, all.sorted().joined(separator: " "), in: "instance_attributes", ofNode: node)
+    }
+
     /// Returns `nil` if there is nothing to do.
     func plan(_ survey: NodeSurvey) throws -> SetupPlan? {
         let (draft, running, enabled) = (try proposal(), survey.running, survey.inspection.nodes(.unitEnabled, id))

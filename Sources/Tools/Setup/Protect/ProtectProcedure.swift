@@ -70,6 +70,7 @@ struct ProtectProcedure: SetupProcedure {
         session.editor.invalidateCachedCIB()
         try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             late = try planner.writeFirstStep(to: &draft, survey)
+            try planner.preferFirstNode(in: &draft, survey)
         }
         for (node, unit) in survey.inspection.details(.unitEnabled, id) {
             disable(unit, on: node, alsoStop: false, session)
