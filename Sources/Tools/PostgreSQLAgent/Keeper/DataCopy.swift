@@ -141,8 +141,18 @@ extension DataDirectory {
         }
     }
 
-    /// What was moved aside within the tablespaces. `pg_rewind` would delete it.
-    var formerFilesInTablespaces: [String] {
+    /// What the tablespaces hold besides this database, such as its previous major release. `pg_rewind` would delete it.
+    var otherFilesInTablespaces: [String] {
+        let own = "PG_\(text(of: "PG_VERSION").map(trimmed) ?? "")_"
+        return tablespaces.flatMap { path in
+            names(in: path).filter { !$0.hasPrefix(own) && !["copy", "lost+found"].contains($0) }.map {
+                "\(path)/\($0)"
+            }
+        }
+    }
+
+    /// What was moved aside within the tablespaces.
+    private var formerFilesInTablespaces: [String] {
         tablespaces.flatMap { path in names(in: path).filter { $0.hasPrefix("old-") }.map { "\(path)/\($0)" } }
     }
 

@@ -23,7 +23,7 @@ struct RepairJob {
     init(rewinding node: DatabaseNode, from primary: RemotePrimary, as name: String) throws {
         let server = node.server
         let control = try server.controlData()
-        if let path = node.directory.formerFilesInTablespaces.first {
+        if let path = node.directory.otherFilesInTablespaces.first {
             throw databaseFailure("pg_rewind would delete \(path)")
         }
         // pg_rewind would otherwise run crash recovery, whose checkpoint removes the WAL that it is about to read.

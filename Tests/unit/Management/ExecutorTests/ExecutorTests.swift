@@ -248,7 +248,7 @@ func request(
         for (operation, kind) in [("monitor", UnitOperation.Kind.probe), ("start", .start), ("stop", .stop)] {
             bench.send(.executionRequested(request(operation, agent: agent)))
             guard case .run(let id, let call)? = bench.effects.last else { return #expect(Bool(false)) }
-            #expect(call.unitOperation == UnitOperation(kind, unit: "nginx.service"))
+            #expect(call.unitOperation?.kind == kind && call.unitOperation?.unit == "nginx.service")
             #expect((call.resourceAction != nil) == (kind != .probe))
             bench.send(.agentFinished(id, AgentOutcome(.exited(5), errorOutput: "why")))
             #expect(bench.results.map(\.code) == [.notInstalled] && bench.results.map(\.exitReason) == ["why"])

@@ -67,6 +67,9 @@ extension ExecutorHarness {
         bench.journal["damaged"] = "<lrm_resource"
         bench.restart(isOfFormerCluster: true)
         #expect(bench.reported.isEmpty && bench.executor.resourcesThatMayRun == ["d"])
+        for case .active(let id, let item) in bench.executor.inventory.releases { bench.journal[id] = item }
+        bench.restart()
+        #expect(bench.reported.isEmpty)
     }
 
     @Test func monitorThatTimedOutDuringAPauseIsRepeatedOnce() throws {

@@ -167,7 +167,32 @@ private struct Unit {
         unit.become("failed", result: "timeout", ["TasksCurrent": .uint64(3)])
         #expect(unit.step(&stop) == "wait")
         unit.become("failed", result: "timeout", ["TasksCurrent": .uint64(.max)])
+        // Without the pids controller, systemd does not count them.
+        #expect(unit.step(&stop) == "listProcesses")
+        stop.answered(.listProcesses, with: [.structure([.string("/app.service"), .uint32(7), .string("app")])])
+        #expect(unit.step(&stop) == "wait")
+        #expect(unit.step(&stop) == "listProcesses")
+        stop.answered(.listProcesses, with: [])
         #expect(unit.step(&stop) == "0")
+    }
+
+    @Test func stopIgnoresTheOrderOfUnitsOnlyIfEveryJobWaitsForTheDaemon() {
+        func stopping(_ units: String...) -> [BusValue] {
+            units.map { .structure([.uint32(1), .string($0), .string("stop"), .string("running")]) }
+        }
+        var unit = Unit("active")
+        var stop = unit.begin(.stop)
+        #expect(unit.step(&stop) == "stop")
+        unit.become("active", job: true, ["DropInPaths": .array(of: "s", [])])
+        unit.pass(2)
+        for (jobs, step) in [
+            (stopping("lockstepd.service", "client.service"), "wait"),
+            (stopping("lockstepd.service"), "stopOutOfOrder"),
+        ] {
+            #expect(unit.step(&stop) == "listJobs")
+            stop.answered(.listJobs, with: jobs)
+            #expect(unit.step(&stop) == step)
+        }
     }
 
     @Test func stoppingProbeReportsAUnitThatItCannotStopAsRunning() {

@@ -16,7 +16,7 @@ import XMLTree
                 """)
         UnitDefaults.request(in: &cib)
         var timeouts: [String?] = []
-        schedule(SchedulerInput(cib: cib, now: WallTime(seconds: 0))).graph.xml.forEachDescendant {
+        schedule(SchedulerInput(cib: cib, now: WallTime(seconds: 1_700_000_000))).graph.xml.forEachDescendant {
             if $0.name == "attributes" { timeouts.append($0["CRM_meta_timeout"]) }
         }
         #expect(timeouts == ["100000", "100000"])

@@ -104,6 +104,14 @@ import Testing
         #expect(directory.text(of: file) == rules)
     }
 
+    @Test func previousReleaseInATablespaceIsNotPartOfTheDatabase() throws {
+        try write("PG_VERSION", "17\n")
+        try write("pg_tblspc/note")
+        for name in ["PG_15_202209061", "PG_17_202406281", "lost+found"] { try write("\(top)/space/\(name)/file") }
+        symlink(top + "/space", top + "/main/pg_tblspc/16384")
+        #expect(directory.otherFilesInTablespaces == [top + "/space/PG_15_202209061"])
+    }
+
     @Test func copyKeepsTheOldDataWithItsOwnWALAndTablespace() throws {
         Directory.removeTree(directory.wal.path)
         for (data, wal, space, age) in [
@@ -120,7 +128,9 @@ import Testing
         for file in ["pg_wal/file", "pg_tblspc/16384/PG_15/file"] {
             #expect([directory.text(of: file), directory.text(of: "\(former)/\(file)")] == ["new", "old"])
         }
-        #expect(directory.formerDirectories.count == 3 && directory.formerFilesInTablespaces.isEmpty)
+        #expect(
+            directory.formerDirectories.count == 3
+                && !directory.formerDirectories.contains { $0.hasPrefix(top + "/space/") })
     }
 
     @Test func everythingThatANodeLacksIsNamed() throws {
