@@ -46,8 +46,9 @@ def new_cluster(request):
     if missing := [name for name in postgresql.NEEDED if not shutil.which(name) and not os.path.exists(name)]:
         pytest.skip(f"{missing[0]} is not installed; run: tools/packages test")
     with contextlib.ExitStack() as cleanup:
-        def start(count=2):
-            cluster = cleanup.enter_context(postgresql.PostgreSQLCluster(postgresql.build_layer(f"{tempfile.mkdtemp(prefix='pg.')}/layer"), count))
+        def start(count=2, links=1):
+            layer = postgresql.build_layer(f"{tempfile.mkdtemp(prefix='pg.')}/layer")
+            cluster = cleanup.enter_context(postgresql.PostgreSQLCluster(layer, count, links=links))
             cleanup.callback(cluster.save_logs, request.node.log_directory)
             return cluster
         yield start

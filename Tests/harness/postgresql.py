@@ -417,10 +417,10 @@ class PostgreSQLCluster(Databases):
     such cluster per sandbox), "witness" (only for a pair), or "both" (a witness, and a device without a head start).
     """
 
-    def __init__(self, layer, count=2, fencing="device", bin_directory=None):
+    def __init__(self, layer, count=2, fencing="device", bin_directory=None, links=1):
         self._has_witness = fencing in ("witness", "both")
         settings = corosync_conf.ENCRYPTED | (witness.SETTINGS if self._has_witness else {"quorum.two_node": 1} if count == 2 else {})
-        super().__init__(layer, count, bin_directory, outsiders=["w"] * self._has_witness, settings=settings)
+        super().__init__(layer, count, bin_directory, outsiders=["w"] * self._has_witness, settings=settings, links=links)
         self.fencing, self.witness, self.bmcs = fencing, None, {}
 
     def __exit__(self, *_):

@@ -448,3 +448,11 @@ def test_lock_on_a_catalog_prevents_neither_a_promotion_nor_the_release_of_a_sta
 
     cluster.sh("n2", f"echo host all all 10.0.0.9 md5 >>{CONFIGURATION}/pg_hba.conf; psql -c 'select pg_reload_conf()'", user="postgres")
     expect_status(cluster, "pg_hba.conf has an error")
+
+
+@pytest.mark.long
+def test_strict_replication_continues_over_the_second_link(new_cluster):
+    cluster = new_cluster(links=2)
+    cluster.set_up("mode=strict", settings="wal_sender_timeout = 0")
+    cluster.network.partition([["n1"], ["n2"]], links=[0])
+    assert cluster.write(limit=90)

@@ -149,6 +149,8 @@ def test_nothing_of_an_application_is_left_behind(pair):
     n1.sh("pgrep -fx 'sleep 700.'", status=1)
     n1.sh("crm resource meta boss set leftover-processes keep; crm --wait resource move boss n1")
     n2.sh("pgrep -fx 'sleep 7001'")
+    n1.sh("crm resource meta boss delete leftover-processes; crm resource refresh boss")
+    eventually(lambda: n2.run("pgrep", "-fx", "sleep 700.").returncode == 1 and active_on(pair, "boss") == ["n1"], "a probe to find the leftovers")
 
     # A command cannot be watched before it is protected.
     for host in pair.hosts:

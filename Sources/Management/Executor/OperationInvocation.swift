@@ -112,7 +112,9 @@ struct OperationInvocation {
         var invocation = AgentInvocation(executables: [], timeout: request.timeout)
         invocation.unitOperation = UnitOperation(
             kind, unit: request.agent.unitName, usesUnitTimeout: request.usesUnitTimeout)
-        if kind == .stop || kind == .stoppingProbe { invocation.unitOperation?.stoppedResource = request.resource }
+        if [.stop, .probe, .stoppingProbe].contains(kind) {
+            invocation.unitOperation?.stoppedResource = request.resource
+        }
         invocation.unitOperation?.isMonitored = request["CRM_meta_" + UnitOperation.unmonitoredFlag] != "true"
         return .success(invocation)
     }

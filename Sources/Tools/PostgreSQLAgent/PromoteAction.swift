@@ -59,7 +59,8 @@ struct Promotion {
     /// Returns `nil` for a server that can be promoted without a connection: one that is still recovering, or one on which a
     /// lock of the lost primary lasts until the promotion.
     private func connect() throws -> SQLConnection? {
-        if server.isCatalogLocked() { return nil }
+        // A primary that has handed over has left no lock.
+        if server.isCatalogLocked(), try node.cluster.read().facts.record?.handover == nil { return nil }
         do { return try server.connect() } catch {
             let isClosed = server.isCatalogLocked(refusal: reason(for: error)) || server.ping() == PQPING_REJECT
             return server.postmaster == nil || isClosed ? nil : try server.connect()

@@ -40,7 +40,7 @@ struct UnitProcedure {
     /// When the unit was first seen running after the start.
     private var upSince: Instant?
     /// The answers to the last questions, until they have been acted on.
-    private var isDeadlocked: Bool?
+    private var stoppingUnits: [String]?
     private var hasProcesses: Bool?
     /// When the processes that have been terminated are killed.
     private var killTime: Instant?
@@ -77,8 +77,10 @@ struct UnitProcedure {
         case .listProcesses: hasProcesses = !rows.isEmpty
         case .listJobs:
             // A job is its ID, unit, type and state.
-            let running = rows.map { $0.elements.dropFirst().prefix(3).map(\.text) }.filter { $0.last == "running" }
-            isDeadlocked = running == [[DropIn.daemonUnit, "stop", "running"]]
+            let stopping = rows.map { $0.elements.map(\.text) }.filter {
+                $0.dropFirst(2).starts(with: ["stop", "running"])
+            }
+            stoppingUnits = stopping.compactMap { $0[1] }
         default: break
         }
     }
@@ -86,6 +88,7 @@ struct UnitProcedure {
     /// Notes that systemd has refused a request.
     mutating func refused(_ request: Request, name: String, message: String) {
         // systemd unloads a stopped unit once it has no processes.
+        if request == .listProcesses { return hasProcesses = name != "NoSuchUnit" }
         guard [.start, .stop, .reloadUnit].contains(request) else { return answered(request, with: []) }
         let codes: [String: ResultCode] = [
             "NoSuchUnit": .notInstalled, "UnitMasked": .notInstalled, "AccessDenied": .insufficientPrivileges,
@@ -157,14 +160,14 @@ struct UnitProcedure {
     private mutating func stop(_ state: UnitState, _ now: Instant) -> Step {
         // A unit that has crashed is stopped too, because that stops the units that are part of it.
         guard let requested = requests.last else { return requestStop(now) }
-        if state.isAtRest { return state.hasSurvivors ? .wait : endLeftovers(state, now) }
+        if state.isAtRest { return endLeftovers(state, now) }
         if state.activeState == "deactivating" { return .wait }
         if let refusal { return .finish(Self.outcome(.genericError, refusal.reason)) }
         // While the daemon is being stopped, the job waits for it until systemd has forgotten the drop-in.
         if state.hasJob, usesDropIn, state.hasDropIn, reloads < 3, now - requested > .milliseconds(200) {
             return reload()
         }
-        if state.hasJob, !state.isStarting { return now - requested > .seconds(1) ? awaitJob() : .wait }
+        if state.hasJob, !state.isStarting { return now - requested > .seconds(1) ? awaitJob(state, now) : .wait }
         // The stop has failed, as that of a busy mount does, or someone has started the unit again.
         guard requests.count < Self.attempts.count else {
             return state.hasJob ? .wait : fail("is still active after its stop")
@@ -173,15 +176,27 @@ struct UnitProcedure {
     }
 
     /// At a shutdown, the job may wait for another of the cluster's units, which waits for the daemon, which waits for this stop.
-    private mutating func awaitJob() -> Step {
-        guard let isStuck = isDeadlocked.take() else { return .call(.listJobs) }
-        if isStuck { isDeadlocked = false }
-        return isStuck ? .call(.stopOutOfOrder) : .wait
+    private mutating func awaitJob(_ state: UnitState, _ now: Instant) -> Step {
+        guard let units = stoppingUnits.take() else { return .call(.listJobs) }
+        if units == [DropIn.daemonUnit] {
+            stoppingUnits = []
+            return .call(.stopOutOfOrder)
+        }
+        // The unit's own timeouts say nothing about the units that stop before it.
+        if operation.usesUnitTimeout, !units.isEmpty {
+            deadline = max(deadline, min(now + state.timeLimit(of: .stop), began + UnitOperation.longestTimeout))
+        }
+        return .wait
+    }
+
+    /// Returns whether a stopped unit has processes that must not remain, or `nil` if systemd must be asked first.
+    private mutating func hasLeftovers(_ state: UnitState) -> Bool? {
+        if state.hasSurvivors { return true }
+        return state.mayHaveSurvivors || operation.endsLeftovers && state.sparesChildren ? hasProcesses.take() : false
     }
 
     private mutating func endLeftovers(_ state: UnitState, _ now: Instant) -> Step {
-        guard state.mayHaveSurvivors || operation.endsLeftovers && state.sparesChildren else { return finish(.ok) }
-        guard let isAnyLeft = hasProcesses.take() else { return .call(.listProcesses) }
+        guard let isAnyLeft = hasLeftovers(state) else { return .call(.listProcesses) }
         guard isAnyLeft else { return finish(.ok) }
         if state.mayHaveSurvivors { return .wait }
         guard let due = killTime else {
@@ -229,11 +244,13 @@ struct UnitProcedure {
         return finish(.notRunning, outage.phrase, outage.activity)
     }
 
-    private func probe(_ unit: UnitHistory, _ now: Instant) -> Step {
+    private mutating func probe(_ unit: UnitHistory, _ now: Instant) -> Step {
         let state = unit.state
         if state.isUp { return finish(.ok) }
-        if state.hasSurvivors { return fail("has processes that did not stop") }
-        if state.isAtRest { return finish(.notRunning) }
+        if state.isAtRest || state.hasSurvivors {
+            guard let isAnyLeft = hasLeftovers(state) else { return .call(.listProcesses) }
+            return isAnyLeft ? fail("has processes that did not stop") : finish(.notRunning)
+        }
         if state.awaitsRestart { return fail("\(state.ending), and systemd is about to restart it") }
         if now < min(began + Self.probeWait, deadline) { return .wait }
         // A unit that is still on its way must not be started anywhere else.
@@ -242,7 +259,10 @@ struct UnitProcedure {
 
     /// Reports a unit that cannot be stopped as running, so that the cluster deals with it.
     private mutating func stoppingProbe(_ state: UnitState, _ now: Instant) -> Step {
-        if requests.isEmpty, state.isAtRest, !state.hasSurvivors { return finish(.notRunning) }
+        if requests.isEmpty, state.isAtRest {
+            guard let isAnyLeft = hasLeftovers(state) else { return .call(.listProcesses) }
+            if !isAnyLeft { return finish(.notRunning) }
+        }
         let step = stop(state, now)
         guard case .finish(let outcome) = step else { return now < deadline ? step : finish(.ok) }
         guard outcome.ending == .exited(0) else { return finish(.ok) }

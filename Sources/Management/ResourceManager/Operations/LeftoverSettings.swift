@@ -19,7 +19,7 @@ struct LeftoverSettings: Sendable {
         configured = cluster.values(ofMetaAttribute: "leftover-processes")
         // `crm protect` promises that nothing of an application runs on two nodes.
         for each in cluster.primitives(ifAnyUses: DataPolicy.attribute)
-        where each.meta[DataPolicy.attribute] != nil && each.element["class"] == "systemd" {
+        where each.meta[DataPolicy.attribute] != nil && each.element["class"] == "systemd" && !each.isCloned {
             if configured[each.id]?.lowercased() != "keep" { configured[each.id] = "terminate" }
         }
         guard !deleted.isEmpty else { return }

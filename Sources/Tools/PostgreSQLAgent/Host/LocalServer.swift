@@ -139,11 +139,10 @@ struct LocalServer {
             }
     }
 
-    /// Whether a commit is waiting for a standby.
-    var hasWaitingCommit: Bool {
-        processes.map(\.activity).contains {
-            $0.suffix(3).starts(with: ["waiting", "for"]) && $0.last?.contains("/") == true
-        }
+    /// The positions that commits are waiting for a standby to confirm.
+    var waitingCommits: [WALPosition] {
+        processes.map(\.activity).filter { $0.suffix(3).starts(with: ["waiting", "for"]) }
+            .compactMap { WALPosition(walText: String($0.last ?? "")) }
     }
 
     /// For a standby, whether it lacks the `ServerOptions`.

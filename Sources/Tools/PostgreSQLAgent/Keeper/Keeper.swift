@@ -32,6 +32,8 @@ final class Keeper {
     private var hasSeenCrash = false
     /// When to connect although a catalog seems to be locked. The waiting session may be an administrator's.
     private var nextAttempt = Instant.origin
+    /// The oldest commit that has waited for a standby while the agent had no connection.
+    private var waitingCommit: (position: WALPosition, since: Instant)?
     private var nextDetails = Instant.origin
     private var nextAdmission = Instant.origin
 
@@ -61,6 +63,7 @@ final class Keeper {
     private func tick() throws {
         let (state, data) = try node.read()
         let previous = state.facts.reports[state.facts.node]
+        let began = Instant.now()
         var condition: ServerCondition
         do {
             guard let found = try look(state, data) else { return }
@@ -75,7 +78,9 @@ final class Keeper {
             lastProblem = nil
         } catch {
             complain(reason(for: error))
-            (connection, primary, nextAttempt) = (nil, nil, .now() + .seconds(30))
+            (connection, primary) = (nil, nil)
+            // Only a query that has hung can have met a lock.
+            if Instant.now() - began > .seconds(5) { nextAttempt = .now() + .seconds(30) }
             // What was published stays true: a server that does not answer is the monitor's business.
             guard let previous else { return }
             condition = ServerCondition(previous.state, because: reason(for: error))
@@ -118,7 +123,7 @@ final class Keeper {
             connection = nil
         } else if connection == nil, !node.server.isCatalogLocked() || nextAttempt <= .now() {
             connection = connect()
-            nextAttempt = .now() + .seconds(30)
+            if connection == nil { nextAttempt = .now() + .seconds(30) }
         }
         guard let connection else {
             (primary, mistake) = (nil, nil)
@@ -127,9 +132,11 @@ final class Keeper {
                 let timeline = state.facts.reports[state.facts.node]?.timeline
                 let condition = node.primaryCondition(state, data, timeline: timeline)
                 if condition.score != nil, timeline == state.facts.record?.timelines.last,
-                    refusal != nil || node.server.isCatalogLocked(), node.server.hasWaitingCommit
+                    refusal != nil || node.server.isCatalogLocked(), let oldest = node.server.waitingCommits.min()
                 {
-                    try PrimaryDuty(node).releaseLostStandbys(state)
+                    let since = waitingCommit.flatMap { $0.position == oldest ? $0.since : nil } ?? .now()
+                    waitingCommit = (oldest, since)
+                    try PrimaryDuty(node).releaseLostStandbys(state, after: Instant.now() - since)
                 }
                 return condition
             }

@@ -86,13 +86,17 @@ final class PrimaryDuty {
 
     // MARK: - Synchronous replication
 
-    /// Stops waiting for the nodes that no longer report a standby, without a connection. A waiting commit keeps its locks,
+    /// Stops waiting for lost standbys, without a connection. A waiting commit keeps its locks,
     /// which may be what keeps the agent out.
-    func releaseLostStandbys(_ state: DatabaseState) throws {
+    ///
+    /// - Parameter wait: How long one commit has been waiting. Only that shows whether a member's standby is lost, and then
+    ///   those that do not report streaming are the first to go.
+    func releaseLostStandbys(_ state: DatabaseState, after wait: Duration) throws {
         let awaited = AwaitedStandbys(setting: try node.server.configured("synchronous_standby_names"))
-        let senders = state.facts.reports.filter { $1.state == .standby }.mapValues { _ in
-            PrimaryView.Sender(isStreaming: false, flushed: 0)
-        }
+        let senders = state.facts.reports.filter { wait < node.policy.standbyTimeout * ($1.state == .standby ? 2 : 1) }
+            .mapValues { _ in
+                PrimaryView.Sender(isStreaming: false, flushed: 0)
+            }
         let view = PrimaryView(position: 0, awaited: awaited, isAwaitedVerified: false, senders: senders)
         for step in standbys.steps(view, state.facts, at: .now()) {
             switch step {

@@ -336,6 +336,7 @@ final class StandbyDuty {
             try? RemotePrimary(facts, node)?.reserveSlot(evicts: true)
             server.reload()
         }
+        if server.isCatalogLocked() { return replayTitle = nil }
         let title = server.processes.map { $0.activity.joined(separator: " ") }.first {
             $0.hasPrefix("startup recovering") || $0.hasPrefix("startup waiting")
         }

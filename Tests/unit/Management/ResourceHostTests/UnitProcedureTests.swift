@@ -195,6 +195,21 @@ private struct Unit {
         }
     }
 
+    @Test func stopDoesNotTimeOutWhileAnotherUnitIsStoppingBeforeIt() {
+        var unit = Unit("active")
+        var stop = unit.begin(.stop, usesUnitTimeout: true)
+        #expect(unit.step(&stop) == "stop")
+        unit.become("active", job: true, ["DropInPaths": .array(of: "s", [])])
+        for _ in 0..<5 {
+            unit.pass(200)
+            #expect(unit.step(&stop) == "listJobs")
+            stop.answered(
+                .listJobs,
+                with: [.structure([.uint32(1), .string("slow.service"), .string("stop"), .string("running")])])
+            #expect(unit.step(&stop) == "wait")
+        }
+    }
+
     @Test func stoppingProbeReportsAUnitThatItCannotStopAsRunning() {
         let unit = Unit("active")
         var probe = unit.begin(.stoppingProbe)

@@ -65,6 +65,20 @@ import XMLTree
         #expect(checks.errors.count == errors && checks.risks.count == risks)
     }
 
+    @Test(arguments: ["", #"<operations><op id="s" name="stop" interval="0" timeout="90s"/></operations>"#])
+    func applicationNeedsAStopTimeoutToGoBackToPacemaker(operations: String) throws {
+        var root = try cib().document.root
+        let unit = try XMLElement(
+            parsing: """
+                <primitive id="slow" class="systemd" type="slow"><meta_attributes id="slow-meta">
+                <nvpair id="slow-data" name="data-policy" value="none"/></meta_attributes>\(operations)</primitive>
+                """)
+        root.withChild("configuration") { $0.withChild("resources") { $0.children.append(unit) } }
+        var checks = MigrationChecks(destination: .pacemaker)
+        checks.check(ObservedCIB(try CIBDocument(root), at: WallTime(seconds: 100)))
+        #expect(checks.risks.contains { $0.contains("slow takes over 20 s") } == operations.isEmpty)
+    }
+
     @Test func migrationDropsOutdatedTransientAttributesAndTickets() throws {
         let saved = try cib()
         #expect(saved.transientAttributes(except: []).map(\.name) == ["#node-unfenced"])
