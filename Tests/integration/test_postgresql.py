@@ -454,5 +454,5 @@ def test_lock_on_a_catalog_prevents_neither_a_promotion_nor_the_release_of_a_sta
 def test_strict_replication_continues_over_the_second_link(new_cluster):
     cluster = new_cluster(links=2)
     cluster.set_up("mode=strict", settings="wal_sender_timeout = 0")
-    cluster.network.partition([["n1"], ["n2"]], links=[0])
+    cluster.network.cut([("n1", "n2"), ("n2", "n1")], links=[0])
     assert cluster.write(limit=90)

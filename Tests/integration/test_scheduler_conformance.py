@@ -47,9 +47,10 @@ def differences(name, directory):
 
 @pytest.mark.recorded
 @pytest.mark.timeout(7200)
-def test_scheduler_reproduces_every_recorded_case(tmp_path):
+def test_scheduler_reproduces_every_recorded_case():
     names = sorted(path.stem for path in CASES.glob("xml/*.xml"))
     if not names:
         pytest.skip("there are no cases; run: make test-recorded CASES=DIRECTORY")
-    (tmp_path / "crm_simulate").symlink_to(f"{BINARIES}/lockstep")
-    assert {name: found for name in names if (found := differences(name, tmp_path))} == {}
+    directory = Path("/tmp")
+    (directory / "crm_simulate").symlink_to(f"{BINARIES}/lockstep")
+    assert {name: found for name in names if (found := differences(name, directory))} == {}

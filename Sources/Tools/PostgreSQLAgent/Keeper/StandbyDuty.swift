@@ -143,7 +143,7 @@ final class StandbyDuty {
                     before: WALPoint(timeline: timeline, position: replay.position), areOwn: false)
                 try settleIn(connection, facts, data)
             }
-            (streaming.report.timeline, attempts) = (timeline, facts.record.map { ($0.term, 1) })
+            (streaming.report.timeline, attempts) = (timeline, nil)
             return streaming
         }
         // Changing the report during a switchover would only make the scheduler run again.
@@ -369,12 +369,12 @@ final class StandbyDuty {
     private func follow(_ primary: RemotePrimary, _ facts: ClusterFacts) throws {
         let count = attempts?.term == primary.term ? attempts?.count ?? 0 : 0
         attempts = (primary.term, count + 1)
-        // After a link has failed, the connection over it still holds the slot.
-        let hasMoved = try pointAtPrimary(facts)
-        try primary.reserveSlot(evicts: count == 0 || hasMoved)
+        // After a link has failed, the connection over it still holds the slot. Between evictions, a new one has
+        // time to start.
+        try primary.reserveSlot(evicts: count.isMultiple(of: 10))
         try node.directory.timelines.fillGaps(in: primary.source.history.timelines)
         // A reload also ends the server's pause between two attempts.
-        if hasMoved || count < 20 { server.reload() }
+        if try pointAtPrimary(facts) || count < 20 { server.reload() }
     }
 
     // MARK: - Repairing
