@@ -10,11 +10,6 @@ extension ConstraintReader {
         if state.options.shutdownLock {
             for resource in placement.topLevel { applyShutdownLock(resource) }
         }
-        for (resource, home) in state.leftRunning where state.resources[resource].activeNodes.isEmpty {
-            for node in state.nodeOrder where node != home {
-                addScore(resource, on: node, .minusInfinity, because: .leftRunning)
-            }
-        }
         applyLocations()
         for resource in placement.topLevel {
             applyStickiness(resource)

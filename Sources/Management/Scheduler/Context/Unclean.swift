@@ -39,6 +39,7 @@ extension DecidingPhase {
     /// not yet unclean. The caller must then have the node fenced.
     func cannotStop(_ index: ResourceIndex, on node: NodeIndex) -> Bool {
         isNodeUnreachable(node) && placement[index].isManaged && !placement[node].flags.contains(.unclean)
+            && !hasLeftResourcesRunning(node)
     }
 }
 

@@ -25,9 +25,6 @@ struct ClusterState: Sendable {
     var resourceDefaults: XMLElement?
     var operationDefaults: XMLElement?
     var failedOperations: [FailedOperation] = []
-    /// The resources that were running on a node in maintenance mode when its cluster daemon stopped. They are assumed
-    /// to be still running there, unmonitored.
-    var leftRunning: [(resource: ResourceIndex, node: NodeIndex)] = []
     /// For each promotable clone, the nodes assumed to still have a promoted instance although their cluster daemon has
     /// stopped. This happens if the daemon stops while the node is in maintenance mode.
     var leftPromoted: [ResourceIndex: Set<NodeIndex>] = [:]

@@ -1,4 +1,5 @@
-import Basics
+internal import Agents
+internal import CIBReading
 
 /// Which of an ordering's two actions were changed by applying the ordering, for example by becoming required or
 /// unrunnable.
@@ -143,6 +144,15 @@ extension Planner {
         return onNode
     }
 
+    /// Returns whether an action unmounts a file system under an application of `crm protect`, which kills it.
+    private func wouldKill(_ application: ResourceIndex, _ action: ActionIndex) -> Bool {
+        guard state.resources[application].meta[DataPolicy.attribute] != nil, activity(of: application).clean > 0,
+            plan.actions[action].task == .stop, let other = plan.actions[action].resource,
+            !state.resources[other].isClone, state.options.isQuorate
+        else { return false }
+        return ([other] + children(of: other)).contains { state.resources[$0].agent?.type == "Filesystem" }
+    }
+
     private mutating func applyRelation(
         _ edge: EdgeIndex, _ first: ActionIndex, _ then: ActionIndex, _ firstFlags: Action.Flags,
         _ thenFlags: Action.Flags
@@ -223,8 +233,9 @@ extension Planner {
         }
         if !relation.isDisjoint(with: [.firstImpliesThen, .thenImpliesFirst, .intermediateStop]),
             let resource = plan.actions[first].resource, !placement[resource].isManaged,
-            placement[resource].flags.contains(.blocked), !plan.actions[first].flags.contains(.runnable),
-            plan.actions[first].task == .stop, plan.actions[then].flags.contains(.runnable)
+            !plan.actions[first].flags.contains(.runnable),
+            plan.actions[first].task == .stop, plan.actions[then].flags.contains(.runnable),
+            placement[resource].flags.contains(.blocked) || wouldKill(resource, then)
         {
             plan.actions[then].flags.remove(.runnable)
             changed.insert(.then)

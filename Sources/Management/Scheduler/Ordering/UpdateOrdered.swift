@@ -128,6 +128,7 @@ extension Planner {
 
     private mutating func clear(_ flag: Action.Flags, of action: ActionIndex, because other: ActionIndex) {
         guard plan.actions[action].flags.contains(flag) else { return }
+        if flag == .optional, isLeftRunning(action) { return }
         plan.actions[action].flags.subtract(flag)
         shared.ledger?.record(flag, of: action, because: other)
         guard plan.actions[action].resource != plan.actions[other].resource, plan.actions[action].reason == nil else {
@@ -142,6 +143,7 @@ extension Planner {
 
     private mutating func applyAsymmetric(_ first: ActionIndex, _ then: ActionIndex) {
         guard let resource = plan.actions[then].resource, !plan.actions[first].flags.contains(.runnable) else { return }
+        if plan.actions[then].task.isDown, hasNothingToBringDown(first) { return }
         if plan.actions[then].flags.contains(.optional) {
             let role = role(of: resource, current: true)
             if role == .stopped, plan.actions[then].task == .stop { return }
@@ -153,6 +155,18 @@ extension Planner {
         }
         clear(.optional, of: then, because: first)
         clear(.runnable, of: then, because: first)
+    }
+
+    /// Returns whether an action is a stop or demotion that has happened already, perhaps in the previous transition.
+    ///
+    /// - Deviation: Pacemaker 2.1.5 blocks what is ordered after it with `symmetrical=false`. It meets that less often,
+    ///   because it does not plan again in the middle of a transition.
+    private func hasNothingToBringDown(_ action: ActionIndex) -> Bool {
+        let task = plan.actions[action].key.task
+        guard task.isDown, !state.input.options.matchesPacemaker, let resource = plan.actions[action].resource,
+            !state.resources[resource].isBundle
+        else { return false }
+        return role(of: resource, current: true) <= (task.origin == .stop ? .stopped : .unpromoted)
     }
 
     /// Applies the stop-before-start ordering of a restart, where `first` is the stop and `then` is the start. The stop

@@ -108,7 +108,10 @@ extension Planner {
         }
         let nodeFlags = placement[node].flags
         let onController = plan.actions[index].flags.contains(.onController)
-        if !onController, isNodeUnreachable(node) {
+        if isLeftRunning(index) {
+            // This action is never carried out, but its dependents would stop if it could not be.
+            applyQuorum(index, resource)
+        } else if !onController, isNodeUnreachable(node) {
             plan.actions[index].flags.remove(.runnable)
             if plan.actions[index].task == .stop, cannotStop(resource, on: node) {
                 planFencing(of: node, because: "stop is unrunnable")

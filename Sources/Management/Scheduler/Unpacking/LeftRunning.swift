@@ -3,31 +3,38 @@ import Basics
 import CIBReading
 import XMLTree
 
-extension ClusterReader {
-    /// Records the resources that were running on nodes in maintenance mode when their daemons stopped. These resources
-    /// are still running, so they must not be started elsewhere, and no other instance may be promoted in their place.
+extension SchedulerContext {
+    /// Returns whether a node's daemon has stopped in maintenance mode. Its resources are then taken to be running, so
+    /// they do not start elsewhere, and what depends on them keeps running.
     ///
-    /// This differs from Pacemaker, which forgets them at the next scheduler run.
-    mutating func recordLeftRunning(_ status: XMLElement) {
-        if state.input.options.matchesPacemaker { return }
+    /// Pacemaker stops their dependents, and with fencing disabled it starts a second copy.
+    func hasLeftResourcesRunning(_ node: NodeIndex) -> Bool {
+        !state.input.options.matchesPacemaker && !state.nodes[node].isRemoteKind
+            && placement[node].flags.intersection([.maintenance, .online, .unclean]) == .maintenance
+    }
+}
+
+extension ClusterReader {
+    /// Records the instances that were left promoted, so that no other instance is promoted in their place.
+    mutating func recordLeftPromoted(_ status: XMLElement) {
         for element in status.children where element.name == "node_state" {
-            guard let node = node(of: element), !state.nodes[node].isRemoteKind,
-                placement[node].flags.contains(.maintenance),
-                placement[node].flags.isDisjoint(with: [.online, .unclean])
-            else { continue }
-            for entry in element.child("lrm")?.child("lrm_resources")?.children ?? [] {
-                let history = sortedHistory(of: entry)
+            guard let node = node(of: element), hasLeftResourcesRunning(node) else { continue }
+            for entry in element.child("lrm")?.child("lrm_resources")?.children ?? []
+            where endsPromoted(sortedHistory(of: entry)) {
                 // Anonymous clone instances are recorded without instance numbers.
-                if endsPromoted(history), let id = entry.id, let instance = findResource(id) ?? findResource(id + ":0")
-                {
-                    state.leftPromoted[state.resources[instance].root, default: []].insert(node)
-                }
-                let range = activeRange(history)
-                guard range.start > range.stop, ["0", "8"].contains(history[range.start]["rc-code"]), let id = entry.id,
-                    let resource = findResource(id), placement[resource].lockNode == nil
-                else { continue }
-                state.leftRunning.append((resource, node))
+                guard let id = entry.id, let instance = findResource(id) ?? findResource(id + ":0") else { continue }
+                state.leftPromoted[state.resources[instance].root, default: []].insert(node)
             }
         }
+    }
+}
+
+extension Planner {
+    /// Returns whether an action is the start or promotion of a resource where it was left running.
+    func isLeftRunning(_ action: ActionIndex) -> Bool {
+        guard plan.actions[action].task.isUp, let node = plan.actions[action].node, hasLeftResourcesRunning(node),
+            let resource = plan.actions[action].resource
+        else { return false }
+        return state.resources[resource].activeNodes.contains(node)
     }
 }

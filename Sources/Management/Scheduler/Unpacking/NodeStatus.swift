@@ -18,7 +18,7 @@ extension ClusterReader {
         // repeat until a pass finds nothing new.
         while readHistories(status, includingAll: false) {}
         _ = readHistories(status, includingAll: state.options.isFencingEnabled)
-        recordLeftRunning(status)
+        recordLeftPromoted(status)
         for container in state.stopNeeded {
             if let node = currentNode(of: container) { requireStop(of: container, on: node) }
         }
@@ -247,6 +247,7 @@ extension ClusterReader {
             return state.options.shutdownLock || placement[connection].currentRole == .started
         }
         return state.options.isFencingEnabled || state.options.shutdownLock || placement[node].flags.contains(.online)
+            || hasLeftResourcesRunning(node)
     }
 
     // MARK: - Actions required by the current state

@@ -36,8 +36,13 @@ extension Placer {
     /// no promoted instance on another node has to be demoted.
     private func promotedOnOfflineNodes(_ clone: ResourceIndex) -> Int {
         guard let nodes = state.leftPromoted[clone] else { return 0 }
-        let present = children(of: clone).count { role(of: $0, current: true) == .promoted }
-        return max(0, min(nodes.count, state.cloneTraits(clone).promotedMaximum - present))
+        let promoted = children(of: clone).filter { role(of: $0, current: true) == .promoted }
+        // An instance whose role is in doubt, as after a failed demotion, does not take its slot itself.
+        let claiming = promoted.filter {
+            role(of: $0, current: false) == .promoted || nodes.isDisjoint(with: locations(of: $0, .current))
+        }
+        let unclaimed = nodes.subtracting(claiming.flatMap { locations(of: $0, .current) })
+        return max(0, min(unclaimed.count, state.cloneTraits(clone).promotedMaximum - claiming.count))
     }
 
     /// Prevents any instance from being promoted by giving each a promotion priority of -INFINITY, which `lockstep

@@ -65,6 +65,7 @@ import XMLTree
         #"<primitive id="\#(id)" class="ocf" provider="pacemaker" type="\#(type)">\#(content)</primitive>"#
     }
 
+    private let fenced = ["have-watchdog": "true", "stonith-watchdog-timeout": "10"]
     private let unfenced = ["stonith-enabled": "false"]
 
     /// `isProbed` is the state after a rename in maintenance mode.
@@ -95,9 +96,9 @@ import XMLTree
             (last: "demote", code: 0, most: 1, inMaintenance: true, promotes: true),
             (last: "promote", code: 0, most: 2, inMaintenance: true, promotes: true),
             (last: "promote", code: 0, most: 1, inMaintenance: false, promotes: true),
-        ])
+        ], [false, true])
     func instanceLeftPromotedOnNodeInMaintenanceCountsTowardPromotedMax(
-        scenario: (last: String, code: Int, most: Int, inMaintenance: Bool, promotes: Bool)
+        scenario: (last: String, code: Int, most: Int, inMaintenance: Bool, promotes: Bool), hasFencing: Bool
     ) throws {
         let left = result("q", scenario.last, scenario.code, call: 5, on: "n2")
         let output = try decide(
@@ -109,13 +110,63 @@ import XMLTree
             constraints: #"<rsc_location id="l" rsc="b" role="Promoted" node="n1" score="50"/>"#,
             status: state(1, history("q", result("q", "start", 0, call: 2), type: "Stateful"))
                 + state(2, history("q", left, type: "Stateful"), isUp: false),
-            options: unfenced, matchesPacemaker: false,
+            options: hasFencing && scenario.inMaintenance ? fenced : unfenced, matchesPacemaker: false,
             secondNode: """
                 <instance_attributes id="a"><nvpair id="a1" name="maintenance" value="\(scenario.inMaintenance)"/>
                 </instance_attributes>
                 """)
         #expect(
             output.graph.actions.contains { $0.kind == .resource && $0.operation == "promote" } == scenario.promotes)
+    }
+
+    @Test(arguments: ["p", "g", "b"], [false, true])
+    func dependentOfAResourceLeftRunningKeepsRunning(first: String, hasFencing: Bool) throws {
+        let stopped = ["p", "member"].map { history($0, result($0, "monitor", 7, call: 1)) }.joined()
+        let left = ["p", "member"].map { history($0, result($0, "start", 0, call: 1, on: "n2")) }.joined()
+        let output = try decide(
+            """
+            \(primitive("web"))\(primitive("p"))<group id="g">\(primitive("member"))</group>
+            <clone id="b"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/></meta_attributes>
+            \(primitive("q", type: "Stateful"))</clone>
+            """,
+            constraints: """
+                <rsc_location id="l" rsc="b" role="Promoted" node="n1" score="50"/>
+                <rsc_order id="o" first="\(first)" first-action="\(first == "b" ? "promote" : "start")" then="web" then-action="start"/>
+                """,
+            status: state(
+                1,
+                stopped + history("web", result("web", "start", 0, call: 2))
+                    + history("q", result("q", "start", 0, call: 3), type: "Stateful"))
+                + state(
+                    2, left + history("q", result("q", "promote", 0, call: 5, on: "n2"), type: "Stateful"), isUp: false),
+            options: hasFencing ? fenced : unfenced, matchesPacemaker: false,
+            secondNode:
+                #"<instance_attributes id="a"><nvpair id="a1" name="maintenance" value="true"/></instance_attributes>"#)
+        #expect(output.graph.actions.filter { $0.kind == .resource }.map(\.operationKey) == [])
+    }
+
+    /// The PostgreSQL agents pgsql and pgsqlms are set up with this constraint.
+    @Test(arguments: ["promote", "demote", "stop"], [false, true])
+    func stopThatFollowsADemotionIsNotBlockedOnceThatIsDone(last: String, notifies: Bool) throws {
+        let graph = try decide(
+            """
+            <clone id="b"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/>
+            <nvpair id="m2" name="notify" value="\(notifies)"/><nvpair id="m3" name="target-role" value="Stopped"/></meta_attributes>
+            \(primitive("q", type: "Stateful"))</clone>\(primitive("ip"))
+            """,
+            constraints: """
+                <rsc_colocation id="k" rsc="ip" with-rsc="b" score="INFINITY" with-rsc-role="Promoted"/>
+                <rsc_order id="o" first="b" first-action="demote" then="ip" then-action="stop" symmetrical="false"/>
+                """,
+            status: state(
+                1,
+                history("ip", result("ip", "start", 0, call: 2))
+                    + history("q", result("q", last, 0, call: 3), type: "Stateful"))
+                + state(2, isUp: false), options: unfenced, matchesPacemaker: false
+        ).graph
+        let stop = try #require(graph.actions.first { $0.operationKey == "ip_stop_0" })
+        let earlier = GraphAncestry(graph).everything(before: [stop.id])
+        #expect(graph.actions.contains { $0.operation == "demote" && earlier.contains($0.id) } == (last == "promote"))
     }
 
     @Test(arguments: ["q@n2", "q@n1 q@n2"])
