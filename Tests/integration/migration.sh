@@ -69,6 +69,15 @@ test_boot_warning() {
     wait_for 60 "the warning to disappear" does_not_warn
 }
 
+# This is what `pcs cluster node add --start` does on a node that has both stacks.
+test_new_node() {
+    at beta sh -ec 'lockstep cluster stop; lockstep-unit-names off; mv /var/lib/pacemaker/cib /root/; systemctl start corosync'
+    ! at beta systemctl start pacemaker || fail "Pacemaker has joined a Lockstep cluster"
+    at beta journalctl -u pacemaker | grep 'the other nodes run Lockstep' || fail "the journal does not say why Pacemaker failed"
+    at beta sh -ec 'systemctl stop pacemaker corosync; mv /root/cib /var/lib/pacemaker/; lockstep cluster start'
+    wait_for 120 "beta to rejoin" shows 'Online: \[ alpha beta \]'
+}
+
 for suite in ${SUITES:-bookworm}; do
     install_pair "$suite"
     boot alpha beta
@@ -78,6 +87,7 @@ for suite in ${SUITES:-bookworm}; do
     follow_guide alpha lockstep
     keeps_dampening
     test_boot_warning
+    test_new_node
     survives_power_failure lockstep
     at alpha lockstep configure property batch-limit=17
     follow_guide beta pacemaker
