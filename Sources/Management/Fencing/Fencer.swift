@@ -301,7 +301,9 @@ extension Fencer {
     /// Whether this node is running, or is about to run, a fencing action. That includes the first attempt to power a
     /// node on again, if no other member could take it over.
     package var isFencingHere: Bool {
-        runner.isFencing
-            || members.count == 1 && operations.contains { $0.request.completesReboot && $0.request.delay == nil }
+        runner.isFencing || members.count == 1 && isPoweringOn
     }
+
+    /// Whether the first attempt at the second half of a reboot is pending.
+    package var isPoweringOn: Bool { operations.contains { $0.request.completesReboot && $0.request.delay == nil } }
 }

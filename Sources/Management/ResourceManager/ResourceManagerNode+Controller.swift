@@ -17,7 +17,8 @@ extension ResourceManagerNode {
             isSettled: isSettledDC && hasJoined && !quorum.awaitsWitness,
             awaitsChanges: pendingChanges.blocksController, loads: health.loads,
             memberCount: membership.members.count, restraint: restraint,
-            fencingTargets: fencing.fencer.targets, lateNodes: fencing.awaitedNodes(in: cluster))
+            fencingTargets: fencing.fencer.targets, isPoweringOn: fencing.fencer.isPoweringOn,
+            lateNodes: fencing.awaitedNodes(in: cluster))
         var effects: [Controller.Effect] = []
         controller.receive(event, in: context, into: &effects)
         for effect in effects { perform(effect) }

@@ -190,6 +190,13 @@ struct ActionDispatcher: Sendable {
             awaitsEndOfFencing = true
             return run.fail(action.id)
         }
+        // If a stop has failed on every node, one must remain to power the others on again.
+        let own = context.settings.nodeName
+        if kind != .on, target == own ? context.isPoweringOn : context.fencingTargets.contains(own) {
+            awaitsEndOfFencing = true
+            effects.append(.arm(.retry, after: .seconds(1)))
+            return run.fail(action.id)
+        }
         guard context.mayFenceNow(target, kind) else {
             run.fail(action.id)
             return context.armFencingRetry(into: &effects)

@@ -82,6 +82,8 @@ struct Controller: Sendable {
         var restraint: String?
         /// The nodes that are being fenced.
         var fencingTargets: [String] = []
+        /// Whether a node that was fenced is being powered on, for the first time.
+        var isPoweringOn = false
         /// The absent nodes that must not be fenced yet (see `LateNodes`).
         var lateNodes: [String] = []
     }
