@@ -121,6 +121,17 @@ def test_second_copy_is_stopped_and_the_first_is_left_alone(pair):
     eventually(lambda: not n2.is_active("app"), "the scheduler to stop the only copy")
 
 
+def test_unit_that_was_moved_by_hand_in_maintenance_does_not_run_twice(pair):
+    n1, n2 = pair.hosts
+    add_unit(pair, "app.service", "[Service]\nExecStart=/bin/sh -c 'flock -n /run/lab/lock sleep infinity || touch /run/lab/twice'\nExecStop=/bin/sleep 1\n")
+    pair.configure("primitive app systemd:app op monitor interval=1h\nlocation home app 10: n1")
+    for begin, end in (("maintenance on", "maintenance off"), ("node maintenance n1", "node ready n1")):
+        n1.sh(f"crm --wait {begin}; systemctl stop app")
+        n2.sh(f"systemctl start app; crm {end}")
+        eventually(lambda: n1.is_active("app") and not n2.is_active("app"), "the unit to return to n1")
+        n1.sh("crm_resource --wait; test ! -e /run/lab/twice")
+
+
 @pytest.mark.long
 def test_stop_may_take_as_long_as_the_unit_allows(pair):
     add_unit(pair, "slow.service", SLEEPER + "ExecStop=/bin/sleep 105\nTimeoutStopSec=120\n")

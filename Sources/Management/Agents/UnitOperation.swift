@@ -28,7 +28,7 @@ package struct UnitOperation: Sendable, Equatable {
     /// Whether a recurring monitor would notice that the unit has died just after its start.
     package var isMonitored = true
     /// The ID of the resource, if the operation may stop the unit.
-    package var stoppedResource: String?
+    package var resource: String?
     /// Whether a stop also ends the processes that the unit's `KillMode` spares.
     package var endsLeftovers = false
 

@@ -9,6 +9,8 @@ struct InventoryItem: Sendable, Equatable {
     /// The parameters that it runs with. Secrets appear only as placeholders. The value is `nil` if the item comes from
     /// the CIB, which has only their digest.
     private(set) var parameters: [XMLElement.Attribute]?
+    /// Whether only failed probes have had `parameters`, which may therefore be a mistake.
+    private var hasOnlyFailedProbes = false
     /// Its `lrm_rsc_op` entries. An action that is running has a pending one, whatever `record-pending` says.
     private(set) var records: [XMLElement] = []
     private(set) var isPromoted = false
@@ -17,7 +19,9 @@ struct InventoryItem: Sendable, Equatable {
     /// The target of the health check that has passed since it was started.
     var passedCheck: String?
 
-    init(_ request: OperationRequest) { (agent, parameters) = (request.agent, request.parameters) }
+    init(_ request: OperationRequest) {
+        (agent, parameters, hasOnlyFailedProbes) = (request.agent, request.parameters, request.isProbe)
+    }
 
     // MARK: - State
 
@@ -67,10 +71,15 @@ struct InventoryItem: Sendable, Equatable {
 
     /// Returns the request with the parameters that the resource runs with. The configuration may have changed since.
     func restoringParameters(of request: OperationRequest) -> OperationRequest {
-        guard let parameters else { return request }
+        guard let parameters, !isCorrected(by: request) else { return request }
         var request = request
         request.attributes = parameters + request.attributes.filter { $0.name.hasPrefix("CRM_meta_") }
         return request
+    }
+
+    /// A request for a deleted resource has no parameters, and corrects nothing.
+    private func isCorrected(by request: OperationRequest) -> Bool {
+        hasOnlyFailedProbes && request.agent == agent && request.parameters.contains { $0.name != "crm_feature_set" }
     }
 
     /// Returns the probe that would find the resource as it was started, or `nil` if `probe` would do that already.
@@ -78,7 +87,8 @@ struct InventoryItem: Sendable, Equatable {
         func digest(_ parameters: [XMLElement.Attribute]) -> [String] {
             parameters.filter { $0.name != "crm_feature_set" }.map { "\($0.name)=\($0.value)" }.sorted()
         }
-        guard let parameters, agent != probe.agent || digest(parameters) != digest(probe.parameters), mayBeActive
+        guard let parameters, agent != probe.agent || digest(parameters) != digest(probe.parameters), mayBeActive,
+            !isCorrected(by: probe)
         else { return nil }
         var original = restoringParameters(of: probe)
         original.agent = agent
@@ -112,12 +122,16 @@ struct InventoryItem: Sendable, Equatable {
         case "start", "migrate_from":
             // Even one that fails, or is cut short, may have used these parameters.
             (agent, parameters, isPromoted) = (request.agent, request.parameters, false)
+            hasOnlyFailedProbes = false
             if result.status == .pending { passedCheck = nil }
             records.removeAll { $0["operation"] == "migrate_to" }
-        case _ where result.status != .done || result.judgement.isFailure: break
+        case _ where result.status != .done || result.judgement.isFailure:
+            if request.isProbe, isCorrected(by: request) { parameters = request.parameters }
+            // An agent that hangs, or sees a role, has probably found something.
+            if result.status == .timedOut || result.code == .failedPromoted { hasOnlyFailedProbes = false }
         case "reload", "reload-agent": parameters = request.parameters
         case "monitor":
-            (agent, parameters) = (request.agent, request.parameters)
+            (agent, parameters, hasOnlyFailedProbes) = (request.agent, request.parameters, false)
             isPromoted = result.code.withoutDegradation == .runningPromoted
         case "promote", "demote": isPromoted = request.operation == "promote"
         default: break
@@ -210,6 +224,7 @@ extension InventoryItem {
         records = element.children("lrm_rsc_op").filter { $0["operation"] != "notify" }
         isPromoted = endsPromoted(history)
         isReleased = element["released"] == "true"
+        hasOnlyFailedProbes = element["only-failed-probes"] == "true"
         passedCheck = element["passed-check"]
     }
 
@@ -226,6 +241,7 @@ extension InventoryItem {
     func stored(id: String) -> XMLElement {
         var element = XMLElement.history(of: id, agent: agent, entries: records)
         element["released"] = isReleased ? "true" : nil
+        element["only-failed-probes"] = hasOnlyFailedProbes ? "true" : nil
         element["passed-check"] = passedCheck
         if let pairs = parameters?.map({ XMLElement("nvpair", ["name": $0.name, "value": $0.value]) }) {
             element.children.append(XMLElement("parameters", children: pairs))

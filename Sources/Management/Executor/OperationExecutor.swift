@@ -175,17 +175,19 @@ package struct OperationExecutor: Sendable {
         let endsRecurring =
             settings.servesIPCClients ? request.operation == "stop" && request.interval == .zero : request.changesState
         if endsRecurring, !request.isServiceReload { effects += queue.cancelRecurring() }
-        var alternative: OperationRequest?
+        var alternatives: [OperationRequest] = []
         if request.operation == "stop" || request.isServiceReload {
             request = inventory[request.resource]?.restoringParameters(of: request) ?? request
         } else if request.isProbe, let original = inventory[request.resource]?.probeAsStarted(request) {
             // With other parameters, an agent may not see the running copy. After a refresh, those in the configuration
-            // come first, because that is how administrators adopt a change that they have made by hand.
-            alternative = request.verifies == nil ? original : request.verifies == .configured ? request : nil
+            // come first, because that is how administrators adopt a change that they have made by hand. They also
+            // have the last word, because an objection to the old ones must not ban the node.
+            alternatives =
+                request.verifies == nil ? [original, request] : request.verifies == .configured ? [request] : []
             if request.verifies != nil { request = original }
         }
         var operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
-        operation.alternative = alternative
+        operation.alternatives = alternatives
         // The pending entry of a monitor would replace the success that shows its last failure to be over.
         let hidesRecovery =
             operation.isRecurring && !request.startsLate && inventory[request.resource]?.hasFailed(request.key) == true

@@ -113,7 +113,7 @@ struct OperationInvocation {
         invocation.unitOperation = UnitOperation(
             kind, unit: request.agent.unitName, usesUnitTimeout: request.usesUnitTimeout)
         if [.stop, .probe, .stoppingProbe].contains(kind) {
-            invocation.unitOperation?.stoppedResource = request.resource
+            invocation.unitOperation?.resource = request.resource
         }
         invocation.unitOperation?.isMonitored = request["CRM_meta_" + UnitOperation.unmonitoredFlag] != "true"
         return .success(invocation)

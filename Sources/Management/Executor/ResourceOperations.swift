@@ -45,8 +45,8 @@ struct Operation: Sendable {
     var mustReport = false
     /// Whether the last run was discarded because the node had paused.
     var wasPaused = false
-    /// For a probe, the request to try next if this one does not find the resource.
-    var alternative: OperationRequest?
+    /// For a probe, the requests to try in turn while none finds the resource.
+    var alternatives: [OperationRequest] = []
 
     init(request: OperationRequest, callID: Int32, phase: Phase) {
         self.request = request
@@ -278,9 +278,10 @@ struct ResourceOperations: Sendable {
         for index in operations.indices where operations[index].key == key { operations[index].mustReport = true }
     }
 
-    /// Queues a probe again with its alternative request, and returns that.
+    /// Queues a probe again with its next alternative request, and returns that.
     mutating func tryAlternative(_ index: Int, at now: Instant) -> OperationRequest? {
-        guard let request = operations[index].alternative.take() else { return nil }
+        guard !operations[index].alternatives.isEmpty else { return nil }
+        let request = operations[index].alternatives.removeFirst()
         (operations[index].request, operations[index].phase) = (request, .waiting(since: now))
         return request
     }

@@ -108,6 +108,7 @@ extension ResourceManagerNode {
                 version: version.description, user: root["update-user"] ?? "", client: root["update-client"] ?? ""))
         // A CIB imported from another cluster names the software that ran there.
         if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
+        if controller.isActive { change(operations.units.refreshAfterMaintenance(in: cluster), for: .controller) }
         recordWhatWasLeftRunning()
         perform(operations.unrecordedOrphans(remotes: remotes, dependencies: configuration.dependencies, in: cluster))
         control(.reconsider(reason: "the configuration changed to \(version)", isUrgent: true))

@@ -35,7 +35,7 @@ struct LeftoverSettings: Sendable {
             invocation.containment?.leftovers = KnownAgent(containment.agent).leftovers(
                 setting: setting(containment.resource))
         }
-        if let resource = invocation.unitOperation?.stoppedResource {
+        if let resource = invocation.unitOperation?.resource {
             invocation.unitOperation?.endsLeftovers = setting(resource)?.lowercased() == "terminate"
         }
         return invocation

@@ -32,6 +32,10 @@ struct UnitResources: Sendable {
     /// The IDs of all primitives, or none if no resource is a unit.
     private var configured: Set<String> = []
     private var unmanaged: Set<String> = []
+    private var unmanagedEverywhere: Set<String> = []
+    private var nodesInMaintenance: Set<String> = []
+    /// The primitives that may have been moved by hand in a maintenance that the last change has ended.
+    private var returned: Set<String> = []
     private var controls: [String: UnitControl] = [:]
 
     /// Whether any configured resource is of the `systemd` or `service` class.
@@ -46,7 +50,8 @@ struct UnitResources: Sendable {
             if element.name == "primitive", let id = element.id { ids.insert(id) }
             if element["class"] == "systemd" || element["class"] == "service" { hasUnits = true }
         }
-        (configured, unmanaged) = (hasUnits ? ids : [], [])
+        let former = (resources: unmanagedEverywhere, nodes: nodesInMaintenance)
+        (configured, unmanaged, unmanagedEverywhere, nodesInMaintenance) = (hasUnits ? ids : [], [], [], [])
         if hasUnits {
             configuration.forEachDescendant {
                 if let name = $0["name"], name == "is-managed" || name.hasPrefix("maintenance") {
@@ -57,9 +62,12 @@ struct UnitResources: Sendable {
         // Evaluating inherited meta-attributes is expensive, so it is skipped in the usual case.
         if mayBeUnmanaged {
             let reader = cluster.reader
-            let isInMaintenance = reader.isInMaintenance(node: cluster.settings.nodeName)
-            unmanaged = isInMaintenance ? ids : ids.subtracting(reader.primitives().filter(\.isManaged).map(\.id))
+            nodesInMaintenance = Set(cluster.settings.nodes.map(\.name).filter(reader.isInMaintenance))
+            unmanagedEverywhere = ids.subtracting(reader.primitives().filter(\.isManaged).map(\.id))
+            unmanaged = reader.isInMaintenance(node: cluster.settings.nodeName) ? ids : unmanagedEverywhere
         }
+        returned = (former.nodes.isSubset(of: nodesInMaintenance) ? former.resources : configured).subtracting(
+            unmanagedEverywhere)
         entries = entries.filter { configured.contains(baseName($0.key)) }
         return updateControls()
     }
@@ -133,6 +141,21 @@ struct UnitResources: Sendable {
                 unitProbeLike: entry.request, transitionKey: Self.ownKey)
             probe.stopsUnit = response == .stop
             return .executor(.executionRequested(probe))
+        }
+    }
+
+    /// For the DC, returns the changes that have units probed again where they were stopped before a maintenance. One
+    /// that has been moved by hand would otherwise be started again on its old node.
+    func refreshAfterMaintenance(in cluster: ClusterView) -> [CIBOperation] {
+        guard !returned.isEmpty else { return [] }
+        return cluster.members.flatMap { member in
+            (cluster.document.histories(of: member.node)?.children ?? []).flatMap { history -> [CIBOperation] in
+                guard let id = history.id, returned.contains(id), ["systemd", "service"].contains(history["class"]),
+                    history["shutdown-lock"] == nil, !mayEndActive(sortedHistory(history.children)),
+                    !history.children.contains(where: { OperationEvaluation(recorded: $0).isFailure })
+                else { return [] }
+                return HistoryChanges.forget(resource: id, node: member.node)
+            }
         }
     }
 

@@ -111,6 +111,33 @@ import XMLTree
         #expect(changes(cluster).isEmpty)
     }
 
+    @Test func objectionToTheOldParametersDoesNotBanTheNode() throws {
+        let cluster = try cluster(Self.service("web", state: "old"))
+        cluster.setOption("maintenance-mode", "true")
+        cluster.lose("web", on: 1)
+        cluster.refusedStates = ["old": 2]
+        replaceWeb(with: Self.service("web", state: "b"), in: cluster)
+        cluster.refusal(of: .refresh(resource: "web", node: nil))
+        cluster.setOption("maintenance-mode", "false")
+        #expect(changes(cluster) == ["n1 web start"])
+    }
+
+    @Test(arguments: [1, 6] as [Int32], [false, true]) func correctedTypoIsNeverUsedAgain(code: Int32, refreshes: Bool)
+        throws
+    {
+        let cluster = try cluster()
+        cluster.setOption("maintenance-mode", "true")
+        cluster.refusedStates = ["typo": code]
+        try cluster.configure(2, Self.service("logs", state: "typo"), in: .resources)
+        cluster.run(.seconds(1))
+        cluster.change([.replace(try XMLElement(parsing: Self.service("logs", state: "b")), in: .section(.resources))])
+        if refreshes { cluster.refusal(of: .refresh(resource: "logs", node: nil)) }
+        cluster.setOption("maintenance-mode", "false")
+        cluster.run(.seconds(5))
+        #expect(!cluster.operations.contains { $0.contains("fences") })
+        #expect(!refreshes || cluster.nodes.contains { $0.active.contains("logs") })
+    }
+
     @Test func deletedResourceThatHasBeenUninstalledIsNotStopped() throws {
         let cluster = try cluster()
         Absence.crash.happen(to: cluster) {

@@ -28,6 +28,7 @@ extension TestCluster {
         var (code, duration) = behavior(name(number), resource, operation) ?? ordinary(number, resource, operation)
         let place = "\(name(number)) \(resource)"
         let state = invocation.environment.first { $0.name == "OCF_RESKEY_state" }?.value
+        if let state, let refusal = refusedStates[state] { code = refusal }
         if let state, code == 0 {
             if operation == "start" { states[place, default: []].insert(state) }
             if operation == "stop" { states[place]?.remove(state) }

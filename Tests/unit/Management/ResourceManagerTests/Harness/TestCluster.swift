@@ -45,6 +45,8 @@ final class TestCluster {
     var behavior: (String, String, String) -> (code: Int32, duration: Duration)? = { _, _, _ in nil }
     /// If agents can tell copies apart by their `state` parameter: its value for each copy, by `n1 web`.
     var states: [String: Set<String>] = [:]
+    /// The exit status of every operation that has one of these values for `state`.
+    var refusedStates: [String: Int32] = [:]
     /// What agents print on standard error in each operation.
     var agentsPrint = ""
     /// What agents say about themselves; `nil`: nothing.
