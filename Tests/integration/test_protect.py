@@ -171,3 +171,30 @@ def test_file_systems_stay_together_when_their_application_takes_over_an_address
     n1.sh(f"crm protect first --address {SERVICE_ADDRESS}; crm protect second --address {SERVICE_ADDRESS} --needs spool --needs state")
     n1.sh("crm protect first --address 10.77.1.51; crm --wait resource ban state n1")
     assert active_on(pair, "second") == ["n2"]
+
+
+def test_data_on_shared_storage_must_be_usable_on_every_node(pair):
+    n1, n2 = pair.hosts
+    for number, host in enumerate(pair.hosts, 4001):
+        host.sh(f"useradd --uid {number} queue; install -d -o queue /var/lib/queue /var/lib/queue/db/queue@n1")
+    add_service(pair, "queue", "User=queue", command="/bin/sh -c 'exec sleep infinity 3>>/var/lib/queue/entries'")
+    n1.sh("systemctl start queue; until [ -e /var/lib/queue/entries ]; do sleep 0.1; done; cp -a /var/lib/queue /run/lab/disk")
+    add_storage(pair, "disk", "/var/lib/queue")
+    refusal = words(n1, "crm protect queue --needs disk", status=1)
+    assert "before its file system was mounted" in refusal and "queue is 4002:4002 on n2" in refusal
+    n1.sh("systemctl restart queue")
+    n2.sh("usermod --uid 4001 queue; groupmod --gid 4001 queue")
+    assert "may start empty on another node" in words(n1, "crm protect queue --needs disk")
+
+    first = process(n1, "queue")
+    n1.sh("crm --wait maintenance on queue; crm node standby n1; crm_resource --wait")
+    assert (process(n1, "queue"), pair.locations("disk")) == (first, ["n1"])
+    n1.sh("crm --wait maintenance off queue; crm node online n1")
+    assert active_on(pair, "queue") == ["n2"]
+
+    for host in pair.hosts:
+        host.sh("mkdir -p /run/lab/books /var/lib/books; mount --bind /run/lab/books /var/lib/books")
+    add_service(pair, "books")
+    n1.sh("systemctl start books; crm protect books --data shared")
+    n2.sh("umount /var/lib/books")
+    assert "books keeps data on n2" in words(n1, "crm check survive", status=1)

@@ -100,6 +100,9 @@ struct RequiredFile: Equatable {
             throw CommandFailure(
                 .failure, "it is a \(old.kind.rawValue) there, not a \(kind.rawValue). Remove it first")
         }
+        // The daemon's mask would keep the files' owners from listing the directories above them.
+        let mask = umask(0o022)
+        defer { umask(mask) }
         let changed = CommandFailure(.outdated, "it has just changed there; try again")
         if kind == .file {
             let isSame = old?.content == content

@@ -30,6 +30,8 @@ struct DataSearch {
     private let configuration: [String]
     private var paths: Set<String>
     private var others: [Place] = []
+    /// The files that are open for writing, but are no longer the ones at their paths.
+    private(set) var covered: [String] = []
     /// How many more files may be looked at, because the service decides how many there are.
     private var budget = 20_000
 
@@ -95,6 +97,12 @@ struct DataSearch {
                     path.hasPrefix("/"), !path.hasSuffix(" (deleted)"), File.isRegular(link)
                 else { continue }
                 add(written: path)
+                var (open, named) = (stat(), stat())
+                if !Self.isTransient(path), stat(link, &open) == 0, stat(path, &named) == 0,
+                    (open.st_dev, open.st_ino) != (named.st_dev, named.st_ino), linkTarget(link) == path
+                {
+                    covered.append(path)
+                }
             }
         }
         var now = timespec()
@@ -130,6 +138,23 @@ struct DataSearch {
                 add(declared: path)
             }
         }
+    }
+
+    /// Returns a directory near the top of a place that has a node's name in its own, as in `mnesia/rabbit@alpha`.
+    mutating func directory(namedAfter node: String, in place: Place) -> String? {
+        let host = node.prefix { $0 != "." }
+        var level = [place.path].compactMap(\.self)
+        for _ in 0..<2 {
+            level = level.flatMap { path in
+                Directory.names(in: path, followingLink: false).prefix(30).map { "\(path)/\($0)" }
+            }
+            .filter { status(of: $0).map { $0.st_mode & S_IFMT } == S_IFDIR }
+            let found = level.first {
+                $0.split(separator: "/").last?.split { "@._".contains($0) }.contains(host) == true
+            }
+            if let found { return found }
+        }
+        return nil
     }
 
     /// Returns whether a place is, or contains, a file that is not empty. In doubt, it does.

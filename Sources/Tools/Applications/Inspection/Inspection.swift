@@ -8,10 +8,14 @@ internal import ToolSupport
 internal import XMLTree
 
 extension NodeFinding.Kind {
-    /// Some of the places with an application's local data are not empty. Only the task `inspect` reports this and the next.
+    /// Some of the places with an application's local data are not empty. Only the task `inspect` reports this and the following.
     package static let storedData = Self(rawValue: "stored_data")
     /// An application's unit starts the service in the detail, which the cluster does not manage.
     package static let requiresUnit = Self(rawValue: "requires_unit")
+    /// The detail is the user that owns an application's files, with its numeric IDs.
+    package static let owner = Self(rawValue: "owner")
+    /// The detail is a directory of an application's data that has this node's name.
+    package static let namedAfterNode = Self(rawValue: "named_after_node")
 }
 
 /// A question about an application that got no answer. That is an obstacle, and never means that there is no data.
@@ -84,7 +88,9 @@ final class Inspection {
         }
         if isActive || application.workload.unit != nil || !hasStorage {
             do {
-                found = try examine(application, &search, addsData: isActive && (isOpen || storage.hasManagedMounts))
+                // Storage that the cluster does not mount may be missing on any node.
+                let addsData = isActive ? isOpen || storage.hasManagedMounts : application.dataPolicy == .shared
+                found = try examine(application, &search, addsData: addsData)
                 // A start may have begun since the CIB was read.
                 if !isActive, let name = application.workload.containerName,
                     try ContainerInspection(name)?.isRunning == true,
@@ -123,8 +129,27 @@ final class Inspection {
             let verdict = storage.findings(about: place, of: application)
             let isFilled = verdict.contains { $0.kind == .localData } && search.hasFiles(in: place)
             found += verdict + (isFilled ? [NodeFinding(subject: application.id, kind: .storedData, detail: "")] : [])
+            if verdict.contains(where: { $0.kind == .followingData }),
+                let path = search.directory(namedAfter: node.name, in: place)
+            {
+                found.append(NodeFinding(subject: application.id, kind: .namedAfterNode, detail: printable(path)))
+            }
+        }
+        if let account = owner(of: application).flatMap({ Account(name: $0) }) {
+            let detail = "\(account.name) is \(account.number):\(account.primaryGroup)"
+            found.append(NodeFinding(subject: application.id, kind: .owner, detail: printable(detail)))
         }
         return found
+    }
+
+    /// Returns `nil` if that is unknown, or if systemd gives the files to the user at each start.
+    private func owner(of application: Application) -> String? {
+        if case .command(_, let user, _) = application.workload { return user }
+        guard isUnderSystemd, let unit = application.workload.unit, let values = node.units[unit],
+            values["StateDirectory"] == nil
+        else { return nil }
+        // A service that drops its rights by itself usually has an account of its own name.
+        return values["User"] ?? String(unit.prefix { $0 != "." && $0 != "@" })
     }
 
     /// Returns the obstacles and dependencies of an application.
@@ -175,6 +200,14 @@ final class Inspection {
                 DataSearch.Place(
                     name: "directories that are too large to search (name its data with --data-path)", path: nil))
         }
+        let covered = search.covered.first {
+            storage.findings(about: .init(name: $0, path: $0), of: application).contains { $0.kind == .followingData }
+        }
+        if let covered {
+            obstacles.append(
+                "\(application.id) opened \(covered) before its file system was mounted, so it is writing to the disk below. "
+                    + "Stop both, and copy the data again")
+        }
         return found + obstacles.map { NodeFinding(subject: application.id, kind: .obstacle, detail: printable($0)) }
     }
 
@@ -198,7 +231,8 @@ final class Inspection {
                     subject: application.id, kind: .obstacle,
                     detail:
                         "\(starter) starts \(application.workload.identity.value) by itself, so it could run on two nodes. "
-                        + "\(remedy), or run there: systemctl disable --now \(starter)")
+                        + "\(remedy). Or stop it, with all units that are part of it, by running there: systemctl disable --now \(starter)"
+                )
             }
     }
 

@@ -54,7 +54,7 @@ struct NodeSurvey {
     /// Returns what rules out protecting the application, apart from its data. Each problem names the remedy.
     ///
     /// - Parameter source: The node from which files are about to be copied, so that the others may lack them.
-    func problems(copyingFrom source: String?, adoptsAddresses: Bool) -> [String] {
+    func problems(copyingFrom source: String?, isForced: Bool) -> [String] {
         var found = inspection.details(.obstacle, id)
         found += inspection.details(.notReady, id).filter { $0.node == source ?? $0.node }
         found += inspection.details(.unhealthy, id).filter { _ in isCheckNew }.map {
@@ -70,8 +70,16 @@ struct NodeSurvey {
                 "\(id) is running on \(list(running, last: "and")). If it keeps no data, add --all-nodes. "
                     + "Otherwise, on all nodes but one, run: \(command)")
         }
+        if !isForced, data(.followingData) != nil, case let owners = inspection.details(.owner, id),
+            Set(owners.map(\.detail)).count > 1
+        {
+            problems.append(
+                "\(id) could not use its data on another node, because the IDs of its user differ: "
+                    + "\(list(owners.map { "\($1) on \($0)" }, last: "and")). Make them equal with usermod and groupmod. "
+                    + "If the storage maps users by name, add --force")
+        }
         for address in addresses {
-            if let conflict = inspection.conflict(overAddressOf: address, adopts: adoptsAddresses) {
+            if let conflict = inspection.conflict(overAddressOf: address, adopts: isForced) {
                 problems.append(conflict)
             } else if let (node, ip) = inspection.details(.running, address).first(where: { $0.node != place }) {
                 problems.append(

@@ -66,7 +66,7 @@ struct ProtectPlanner {
             survey = try examine()
         }
         try refuse(
-            survey.problems(copyingFrom: awaitsFiles ? activity.node : nil, adoptsAddresses: session.options.forces))
+            survey.problems(copyingFrom: awaitsFiles ? activity.node : nil, isForced: session.options.forces))
         let holders = survey.inspection.nodes(.storedData, id)
         let known = try survey.place ?? lastNode() ?? (holders.count == 1 ? holders.first : nil)
         let home = known ?? activity.node
@@ -231,6 +231,11 @@ struct ProtectPlanner {
     private func dataSteps(_ survey: NodeSurvey) -> [String] {
         let local = survey.data(.localData).map { " in \($0)" } ?? ""
         var steps = survey.data(.followingData).map { ["Use the data in \($0) on any node."] } ?? []
+        if let places = survey.data(.namedAfterNode) {
+            session.console.warnOnce(
+                "\(id) may start empty on another node, because it seems to name its data after the host: \(places). "
+                    + "If so, give it a fixed name in its own configuration")
+        }
         if let home = application.home {
             steps.append("Keep \(id) on \(home) with its data\(local). It will not fail over.")
         }
