@@ -456,3 +456,46 @@ def test_strict_replication_continues_over_the_second_link(new_cluster):
     cluster.set_up("mode=strict", settings="wal_sender_timeout = 0")
     cluster.network.cut([("n1", "n2"), ("n2", "n1")], links=[0])
     assert cluster.write(limit=90)
+
+
+def test_standby_without_its_tablespace_is_neither_started_nor_left_to_take_over(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    for name in cluster.nodes:
+        cluster.sh(name, "install -d -o postgres /var/space")
+    cluster.sql("n1", "create tablespace space location '/var/space'; create table kept () tablespace space")
+    cluster.wait_until_replicating()
+    cluster.crm("--wait node standby n2")
+    cluster.sh("n2", "mount -t tmpfs tmpfs /var/space")
+    cluster.crm("--wait node online n2")
+    expect_status(cluster, "/var/space is empty or not mounted")
+    assert "would stay down" in cluster.crm("node standby n1", check=False).stderr
+    # The demotion waits for a standby that is about to be ready.
+    cluster.crm("--force node standby n1")
+    cluster.expect("the demotion", lambda: cluster.processes("n1", "__postgresql demote"))
+    cluster.sh("n2", "umount /var/space")
+    cluster.expect("a commit on n2", lambda: cluster.write("n2"))
+    cluster.sql("n2", "select from kept")
+
+    cluster.crm("node online n1")
+    cluster.wait_until_replicating()
+    cluster.sh("n2", "mount -t tmpfs tmpfs /var/space")
+    cluster.crm("--force postgresql rebuild db n1", check=False)
+    expect_status(cluster, "/var/space is empty on n2")
+
+
+def test_objects_and_settings_of_users_do_not_disturb_the_agent(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.sql("n1", """alter database shop set synchronous_commit = remote_apply;
+        create function public.pg_create_physical_replication_slot(text, bool) returns void language plpgsql as $$ begin raise 'mine'; end $$;
+        create function audit() returns event_trigger language plpgsql as $$ begin raise 'no DDL today'; end $$;
+        create event trigger audit on ddl_command_end execute function audit(); alter event trigger audit enable always""")
+    cluster.crm("--wait resource param db-server set slot_limit 10GB")
+    expect_status(cluster, "no DDL today")
+    cluster.sql("n2", "select pg_wal_replay_pause()")
+    assert cluster.write(limit=60)
+    cluster.crm("--wait node standby n2")
+    cluster.sql("n1", "select pg_drop_replication_slot(slot_name) from pg_replication_slots")
+    cluster.crm("node online n2")
+    cluster.wait_until_replicating()

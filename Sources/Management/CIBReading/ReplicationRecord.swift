@@ -6,6 +6,9 @@ package import XMLTree
 ///
 /// - Source: docs/development/postgresql.md.
 package struct ReplicationRecord: Sendable, Hashable {
+    /// The attribute that is the score of the readers' address on a node.
+    package static func readersAttribute(of resource: String) -> String { "\(resource)-readers" }
+
     /// Orders the records of one database.
     package struct Version: Sendable, Hashable, Comparable, LosslessStringConvertible {
         /// Grows when an administrator chooses the primary without regard to the record. It is at least the time of that

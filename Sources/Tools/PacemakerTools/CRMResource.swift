@@ -62,7 +62,7 @@ let crmResourceProgram = Command(
         CommandOption("node", "N", value: "NODE", "Node name"),
         CommandOption("host-uname", "H", value: "NODE", "Legacy alias for --node"),
         CommandOption("force", "f", "Proceed despite warnings"),
-        CommandOption("timeout", "T", value: "SECONDS", "Time limit for --wait"),
+        CommandOption("timeout", "T", value: "SECONDS", "Time limit for --wait and --force-*"),
     ] + agentQueries + operationQueries + forcedOperations + commonToolOptions, run: runResourceProgram)
 
 private func runResourceProgram(_ session: Session, _ arguments: Arguments) throws {

@@ -159,7 +159,11 @@ private struct AgentActions {
             (try? connection?.primaryTimeline()) != nil
         )
         // Clients are still being served, and the checkpoint of the shutdown then has little to write.
-        if isPrimary { _ = try? connection?.query("CHECKPOINT", within: timeout / 3) }
+        if isPrimary {
+            let deadline = Instant.now() + timeout / 3
+            _ = try? connection?.query("CHECKPOINT", within: timeout / 3)
+            awaitSuccessor(within: min(deadline - .now(), .seconds(30)))
+        }
         node.keeper.kill()
         (node.keeper.phase, node.keeper.refusingSince) = (nil, nil)
         var state = try? node.cluster.read()
@@ -182,6 +186,16 @@ private struct AgentActions {
         condition.details.unarchived = node.directory.wal.waiting.count + node.directory.unarchived.waiting.count
         if let state { try? node.publish(condition, state) }
         if restartsAsStandby { try node.keeper.launch(.preparing) }
+    }
+
+    /// Gives a standby that has only just returned the time to enter the record, without which it cannot take over.
+    private func awaitSuccessor(within limit: Duration) {
+        _ = waitUntil(within: limit) {
+            guard let facts = try? node.cluster.read().facts, facts.record?.holders == [facts.node], facts.mayRecord,
+                node.keeper.isRunning
+            else { return true }
+            return !facts.reports.values.contains { [.starting, .waiting, .rewinding, .standby].contains($0.state) }
+        }
     }
 
     /// Gives the primary a moment to stop waiting for this standby, so that no commit is delayed.

@@ -91,7 +91,7 @@ package final class ClusterLink {
         let score = (DatabaseState.scoreAttribute(of: resource), condition.score?.description ?? "-INFINITY")
         let others: [(String, String?)] = [
             (NodeReport.attribute(of: resource), condition.report.description),
-            (DatabaseState.readersAttribute(of: resource), condition.readersScore?.description),
+            (ReplicationRecord.readersAttribute(of: resource), condition.readersScore?.description),
         ]
         let details: [(String, String?)] =
             includesDetails

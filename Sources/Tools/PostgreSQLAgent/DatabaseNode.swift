@@ -96,7 +96,7 @@ struct DatabaseNode {
         (condition.report.timeline, condition.report.port) = (timeline, server.postmaster?.port)
         condition.readersScore = condition.score.map { _ in 1 }
         condition.details.text =
-            obstacle?.reason ?? directory.shortage
+            obstacle?.reason ?? directory.storageProblem
             ?? server.unit.map { "systemd is running it as \($0), and may stop it. A restart hands it to the cluster" }
         return condition
     }

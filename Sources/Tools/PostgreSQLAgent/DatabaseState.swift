@@ -15,9 +15,6 @@ package struct DatabaseState {
     private let attributes: [String: [String: String]]
 
     package static func scoreAttribute(of resource: String) -> String { "master-\(resource)" }
-    /// The attribute that is the score of the readers' address on a node.
-    package static func readersAttribute(of resource: String) -> String { "\(resource)-readers" }
-
     /// - Parameter states: The `node_state` elements with all transient attributes, including private ones.
     package init(of resource: String, _ reader: ConfigurationReader, states: [XMLElement], _ status: NodeStatus) {
         self.resource = resource

@@ -3,6 +3,8 @@ internal import CIB
 internal import CRMSyntax
 package import CommandSession
 internal import Fencing
+internal import PostgreSQLAgent
+internal import PostgreSQLRules
 internal import Scheduler
 package import ToolSupport
 internal import XMLTree
@@ -104,6 +106,7 @@ private func setStandby(
     _ isStandby: Bool, of names: [String], _ lifetime: NodeAttributeChange.Lifetime, _ session: Session
 ) throws {
     let draft = try session.editor.draft()
+    if isStandby, !session.options.forces { try requireSuccessors(of: names, session) }
     if lifetime == .reboot {
         try session.impact.report(names.map { ($0, "standby", isStandby ? "on" : nil) }, in: draft)
         for name in names {
@@ -121,6 +124,22 @@ private func setStandby(
         for name in names {
             try draft.setValue("standby", isStandby ? "on" : "off", in: "instance_attributes", ofNode: name)
         }
+    }
+}
+
+/// Refuses to take a primary away while the node that is meant to take over is still catching up.
+private func requireSuccessors(of names: [String], _ session: Session) throws(CommandFailure) {
+    for database in try DatabaseOverview.all(session) {
+        let others = database.nodes.filter { !names.contains($0.name) && $0.state != nil }
+        guard database.state.facts.runningPrimary.map(names.contains) == true, !others.contains(where: \.isPromotable)
+        else { continue }
+        // Whoever puts the last node in standby means to stop the database.
+        let available = try session.cluster.status().nodes.filter { !$0.isStandby }.map(\.name)
+        guard let other = others.first(where: { available.contains($0.name) }) else { continue }
+        throw CommandFailure(
+            .unsafe, "\(database.id) would stay down, because no other node can take over yet: \(other.condition)",
+            advice: "Wait until a standby is synchronous; see: \(session.programName) postgresql status. "
+                + "To stop the database anyway, use --force.")
     }
 }
 

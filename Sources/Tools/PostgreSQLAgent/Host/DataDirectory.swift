@@ -131,10 +131,20 @@ struct DataDirectory {
             || !databases.contains { contains("base/\($0)/PG_VERSION") }
     }
 
-    /// A warning if there is too little room for the new WAL files of a promotion or a checkpoint.
-    var shortage: String? {
+    /// A warning if a tablespace has no files, as when its volume is not mounted. PostgreSQL would run without it.
+    var missingTablespace: String? {
+        tablespaces.first { !names(in: $0).contains { $0.hasPrefix(tablespacePrefix) } }.map {
+            "its tablespace \($0) is empty or not mounted"
+        }
+    }
+
+    /// How the name of this release's directory in a tablespace begins.
+    var tablespacePrefix: String { "PG_\(text(of: "PG_VERSION").map(trimmed) ?? "")_" }
+
+    /// A warning if a tablespace is missing, or there is too little room for the new WAL files of a promotion or a checkpoint.
+    var storageProblem: String? {
         let room = room
-        return room < 48 << 20 ? "its disk is full (\(room.sizeText) are free)" : nil
+        return room < 48 << 20 ? "its disk is full (\(room.sizeText) are free)" : missingTablespace
     }
 
     /// Whether there is anything besides what `initdb` creates. Objects of users have numbers from 16384.

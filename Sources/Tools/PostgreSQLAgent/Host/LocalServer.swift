@@ -244,6 +244,8 @@ struct LocalServer {
             if ["/run/postgresql", "/var/run/postgresql"].contains(path) { try user.createDirectory(path) }
         }
         var options = overrides.merging(["config_file": settings.configFile, "data_directory": directory.path]) { $1 }
+        // When a lock keeps the agent out, only the titles of the processes say so.
+        options["update_process_title"] = "on"
         let adjustment = "/proc/self/oom_score_adj"
         var environment = environment.merging(variables) { $1 }.merging(["PG_OOM_ADJUST_FILE": adjustment]) { own, _ in
             own

@@ -143,7 +143,7 @@ extension DataDirectory {
 
     /// What the tablespaces hold besides this database, such as its previous major release. `pg_rewind` would delete it.
     var otherFilesInTablespaces: [String] {
-        let own = "PG_\(text(of: "PG_VERSION").map(trimmed) ?? "")_"
+        let own = tablespacePrefix
         return tablespaces.flatMap { path in
             names(in: path).filter { !$0.hasPrefix(own) && !["copy", "lost+found"].contains($0) }.map {
                 "\(path)/\($0)"

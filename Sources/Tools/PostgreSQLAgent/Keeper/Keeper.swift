@@ -131,12 +131,8 @@ final class Keeper {
                 // A primary is recovering from the crash of one of its processes, or was started by hand.
                 let timeline = state.facts.reports[state.facts.node]?.timeline
                 let condition = node.primaryCondition(state, data, timeline: timeline)
-                if condition.score != nil, timeline == state.facts.record?.timelines.last,
-                    refusal != nil || node.server.isCatalogLocked(), let oldest = node.server.waitingCommits.min()
-                {
-                    let since = waitingCommit.flatMap { $0.position == oldest ? $0.since : nil } ?? .now()
-                    waitingCommit = (oldest, since)
-                    try PrimaryDuty(node).releaseLostStandbys(state, after: Instant.now() - since)
+                if condition.score != nil, timeline == state.facts.record?.timelines.last {
+                    try releaseWaitingCommits(state)
                 }
                 return condition
             }
@@ -166,6 +162,16 @@ final class Keeper {
         let duty = primary ?? PrimaryDuty(node)
         primary = duty
         return try duty.look(connection, timeline: timeline, state, data)
+    }
+
+    /// A commit that waits for a lost standby may hold the very lock that keeps the agent out.
+    private func releaseWaitingCommits(_ state: DatabaseState) throws {
+        guard refusal != nil || node.server.isCatalogLocked(), let oldest = node.server.waitingCommits.min() else {
+            return
+        }
+        let since = waitingCommit.flatMap { $0.position == oldest ? $0.since : nil } ?? .now()
+        waitingCommit = (oldest, since)
+        try PrimaryDuty(node).releaseLostStandbys(state, after: Instant.now() - since)
     }
 
     /// A running server and an open connection hide mistakes until the next restart, which would then be an outage.

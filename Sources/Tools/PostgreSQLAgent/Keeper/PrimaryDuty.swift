@@ -20,7 +20,12 @@ final class PrimaryDuty {
     private var standbys: SynchronousStandbys
     private var proof = Proof.none
     private var verifiedSetting: AwaitedStandbys?
-    private var isPrepared = false
+    /// When to set up the role and the slots, and why that has last failed; `nil` once it is done.
+    private var preparation: (due: Instant, problem: String?)? = (.origin, nil)
+    /// What all standbys that confirm commits had on disk at the last look.
+    private var lastFlushed: WALPosition = 0
+    /// The latest commit that was seen waiting for a standby's replay.
+    private var awaitedReplay: WALPosition = 0
     /// The standbys that must leave the record, because another connection has confirmed commits.
     private var impersonated: Set<String> = []
     private var lastImpostor: (name: String, time: Instant)?
@@ -62,7 +67,14 @@ final class PrimaryDuty {
             return condition
         }
         guard condition.score != nil else { return condition }
-        if !isPrepared { try prepare(connection, state, record) }
+        if let due = preparation?.due, due <= .now() {
+            do { try prepare(connection, state, record) } catch {
+                // Lost standbys must be released in any case.
+                preparation = (.now() + .seconds(5), "the agent cannot set up replication: \(reason(for: error))")
+                try connection.query("ROLLBACK")
+            }
+        }
+        condition.details.text = condition.details.text ?? preparation?.problem
         guard record.timelines.last == timeline else {
             if facts.hasLatestRecord, facts.mayRecord {
                 try carryOut(facts.adoption(on: timeline, policy: node.policy), connection, state)
@@ -125,12 +137,14 @@ final class PrimaryDuty {
         if awaited != verifiedSetting { proof = .none }
         var view = PrimaryView(position: position, awaited: awaited, isAwaitedVerified: false, senders: [:])
         if case .checkpointerKnows = proof { view.isAwaitedVerified = true }
+        noteCommitsAwaitingReplay(by: senders.filter(\.confirmsCommits))
         for sender in senders {
             guard let name = sender.node, sender.isGenuine else { continue }
             // With remote_apply, a standby whose replay is stuck holds up commits too.
+            let mustReplay = row[3] == "remote_apply" || sender.replayed ?? 0 < awaitedReplay
             view.senders[name] = .init(
                 isStreaming: sender.isStreaming,
-                flushed: (row[3] == "remote_apply" ? sender.replayed : sender.flushed) ?? 0)
+                flushed: (mustReplay ? sender.replayed : sender.flushed) ?? 0)
             details.lag[name] = sender.replayed.map(position.lead)
             if sender.priority != awaited?.nodes.firstIndex(of: name).map({ $0 + 1 }) ?? 0 {
                 view.isAwaitedVerified = false
@@ -151,6 +165,14 @@ final class PrimaryDuty {
             details.awaited = []
         }
         return (view, others.filter { $0.node != nil })
+    }
+
+    /// Any database, role or session can ask for `remote_apply`. Its commits still wait when they are on every disk.
+    private func noteCommitsAwaitingReplay(by senders: [WALSender]) {
+        if senders.contains(where: { $0.replayed ?? 0 < lastFlushed }) {
+            awaitedReplay = node.server.waitingCommits.filter { $0 <= lastFlushed }.reduce(awaitedReplay, max)
+        }
+        lastFlushed = senders.map { $0.flushed ?? 0 }.min() ?? 0
     }
 
     private func disconnect(_ impostors: [WALSender], _ connection: SQLConnection) {
@@ -223,10 +245,10 @@ final class PrimaryDuty {
         let role = DatabaseSettings.replicationRole
         let exists = try connection.row("SELECT count(*) FROM pg_roles WHERE rolname = '\(role)'")[0] == "1"
         let verifier = try connection.verifier(of: node.server.settings.password, for: role)
-        // pg_rewind reads the primary's files through these functions.
+        // pg_rewind reads the primary's files through these functions. As a replica, the session fires no event triggers.
         try connection.query(
             """
-            BEGIN; SET LOCAL synchronous_commit = local;
+            BEGIN; SET LOCAL synchronous_commit = local; SET LOCAL session_replication_role = replica; SET LOCAL lock_timeout = '1s';
             \(exists ? "ALTER" : "CREATE") ROLE \(role) LOGIN REPLICATION PASSWORD \(sqlLiteral(verifier));
             \(Self.harmlessWrite);
             GRANT pg_monitor, pg_checkpoint TO \(role);
@@ -235,7 +257,7 @@ final class PrimaryDuty {
                 pg_read_binary_file(text, bigint, bigint, boolean) TO \(role);
             COMMIT
             """)
-        isPrepared = true
+        preparation = nil
     }
 
     /// Drops a node's slot once its WAL takes more space than is left. `max_slot_wal_keep_size` would also invalidate the

@@ -30,7 +30,7 @@ struct RemotePrimary {
         (name, term, self.address, own) = (record.primary, record.term, address, facts.node)
         var target = address.adding([
             "password": node.server.settings.password, "replication": "database",
-            "application_name": "lockstep agent",
+            "application_name": "lockstep agent", "options": "-c search_path=pg_catalog",
         ])
         // The server and PostgreSQL's programs read these variables themselves.
         for (name, value) in node.server.environment
@@ -52,6 +52,17 @@ struct RemotePrimary {
         source = StandbyView.Source(
             history: TimelineHistory(file: historyFile, current: WALPoint(timeline: timeline, position: position)),
             oldestPosition: high << 32 &+ segment &* size)
+    }
+
+    /// Returns a tablespace whose files the primary has lost. A rewind would delete them here too.
+    func missingTablespace() throws -> String? {
+        try connection.query(
+            """
+            SELECT pg_tablespace_location(oid) FROM pg_tablespace WHERE oid >= 16384 AND NOT EXISTS (
+                SELECT FROM pg_ls_dir('pg_tblspc/' || oid, true, false) AS name
+                WHERE starts_with(name, 'PG_' || current_setting('server_version_num')::int / 10000))
+            """
+        ).first?[0]
     }
 
     /// Makes sure that this node has a slot.

@@ -78,7 +78,8 @@ final class StandbyDuty {
             // After a transaction with many savepoints, a standby may admit no readers until a primary has written more WAL.
             // It can still be promoted, but any node that is ready comes first.
             if closedFor > .seconds(5), condition.report.state == .starting, facts.runningPrimary == nil,
-                facts.obstacle(data: data, position: 0, policy: node.policy) == nil
+                facts.obstacle(data: data, position: 0, policy: node.policy) == nil,
+                node.directory.missingTablespace == nil
             {
                 condition.score = 1
             }
@@ -113,7 +114,8 @@ final class StandbyDuty {
                 "its replay is \(replay.isPaused ? "paused" : "far behind"), so its data is too old for readers"
         }
         if facts.runningPrimary == nil, let obstacle { condition.details.text = obstacle.reason }
-        if let shortage = node.directory.shortage { (condition.score, condition.details.text) = (nil, shortage) }
+        if let problem = node.directory.storageProblem { (condition.score, condition.details.text) = (nil, problem) }
+        if node.directory.missingTablespace != nil { condition.readersScore = nil }
         return condition
     }
 
@@ -276,8 +278,9 @@ final class StandbyDuty {
 
     // MARK: - Starting
 
-    /// Returns a condition if the server stays stopped, because it can continue as the primary.
+    /// Returns a condition if the server stays stopped, because it lacks data or can continue as the primary.
     private func start(_ facts: ClusterFacts, _ data: LocalData) throws -> ServerCondition? {
+        if let problem = node.directory.missingTablespace { return ServerCondition(.waiting, because: problem) }
         let hasSuccessor = facts.record?.standbys.contains { facts.reports[$0]?.state == .standby } == true
         if facts.record?.primary == facts.node, hasSuccessor, Instant.now() - began < Self.courtesy { return nil }
         if node.canResume(facts, data) {
@@ -384,6 +387,9 @@ final class StandbyDuty {
     {
         let cause = cause ?? (rewoundIn == primary.term ? "a rewind has not helped" : nil)
         guard let primaryDetails else { return ServerCondition(.starting) }
+        if let path = try primary.missingTablespace() {
+            return fail(ServerCondition(.waiting, because: "the tablespace \(path) is empty on \(primary.name)"))
+        }
         do {
             try OwnKey(server: server).save()
             if let cause {

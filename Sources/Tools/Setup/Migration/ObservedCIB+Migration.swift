@@ -34,7 +34,7 @@ extension ObservedCIB {
         }
         let configuration = NormalizedConfiguration(document).plain.configuration
         if hasTimeout(configuration.child("op_defaults")) { return [] }
-        return ConfigurationReader(configuration).primitives { $0["class"] == "systemd" }.filter {
+        return ConfigurationReader(configuration).primitives { ["systemd", "service"].contains($0["class"]) }.filter {
             !hasTimeout($0.element.child("operations")?.children.first { $0["name"] == "stop" })
         }
     }

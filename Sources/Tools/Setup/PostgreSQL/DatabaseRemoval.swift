@@ -108,6 +108,6 @@ package func requireOtherCopies(than node: String, _ session: Session) throws(Co
 extension XMLElement {
     /// Whether this is the constraint that places the readers' address of a primitive.
     fileprivate func placesReaders(of primitive: String) -> Bool {
-        children.contains { $0["score-attribute"] == DatabaseState.readersAttribute(of: primitive) }
+        children.contains { $0["score-attribute"] == ReplicationRecord.readersAttribute(of: primitive) }
     }
 }

@@ -1,5 +1,6 @@
 internal import Agents
 internal import Basics
+internal import CIBReading
 internal import CRMSyntax
 package import CommandSession
 internal import PostgreSQLAgent
@@ -115,7 +116,7 @@ package struct DatabaseRequest {
                 ["primitive", name, AgentReference.virtualIP.description, "params"] + pairs(values)
                     + words("op monitor interval=10s timeout=20s"))
             if kind == "reader-ip" {
-                let score = DatabaseState.readersAttribute(of: primitive)
+                let score = ReplicationRecord.readersAttribute(of: primitive)
                 others.append(
                     "location \(name)-on-a-standby \(name) rule -inf: not_defined \(score) rule \(score): defined \(score)"
                 )

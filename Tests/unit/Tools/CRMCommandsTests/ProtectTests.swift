@@ -93,6 +93,15 @@ extension ConfigurationDraft {
         #expect(draft.ties == ["group g-a a-vip a"])
     }
 
+    @Test func readersAddressFollowsARenamedDatabase() throws {
+        var draft = try configuration([
+            "primitive old ocf:lockstep:PostgreSQL", "primitive readers ocf:lockstep:VirtualIP",
+            "location place readers rule old-readers: defined old-readers",
+        ])
+        try draft.rename("old", to: "new")
+        #expect(draft.configuration.compact().ranges(of: "new-readers").count == 2)
+    }
+
     @Test func renamedApplicationKeepsItsLastNode() throws {
         var draft = try configuration(["node 1: n1 attributes lockstep-last-ran=a"])
         try draft.protect("a")
