@@ -161,3 +161,25 @@ def test_commands_describe_and_check_units(pair):
     assert 'Did you mean "own"' in " ".join(n1.sh("crm configure primitive typo systemd:owm 2>&1").split())
     eventually(lambda: "own cannot run on n2" in warnings(n1), "a warning about the other node")
     assert "own has no monitor" in warnings(n2)
+
+
+def test_unit_that_starts_late_in_the_boot_causes_no_ordering_cycle_at_a_reboot(pair):
+    n1, n2 = pair.hosts
+    add_unit(pair, "late.service", "[Unit]\nAfter=multi-user.target\n" + SLEEPER)
+    pair.configure("primitive late systemd:late\nlocation home late 10: n1")
+    assert "multi-user.target" not in setting(n1, "lockstepd", "Before")
+    n1.waits_in_firmware = True
+    n1.run("systemctl", "reboot")
+    eventually(lambda: n2.is_active("late") and not n1.is_up(), "the handover")
+    assert pair.fenced() == []
+
+
+def test_crm_resource_touches_only_what_it_is_asked_to(pair):
+    n1, n2 = pair.hosts
+    add_unit(pair, "app.service", SLEEPER)
+    pair.configure("primitive app systemd:app\nclone apps app\nprimitive member ocf:pacemaker:Dummy params fake=own\ngroup all member")
+    before = [setting(host, "app", "MainPID") for host in pair.hosts]
+    n1.sh("crm_resource --restart --resource app --node n1")
+    assert setting(n1, "app", "MainPID") not in (before[0], "0") and setting(n2, "app", "MainPID") == before[1]
+    n1.sh("crm_resource -r member -p fake -v ''", status=64)
+    assert n1.sh("crm_resource -r all -p fake -v other >&2; crm_resource -r all -d fake >&2; crm_resource -r member -g fake") == "own\n"

@@ -212,9 +212,13 @@ private func runResourceCommand(_ session: Session, _ arguments: Arguments, _ ou
                 .noSuchObject,
                 "\(id) is not running \(place) and so cannot be restarted")
         }
+        let draft = try session.editor.draft()
+        let clone = sequence(first: element) { $0.id.flatMap(draft.container) }.first {
+            ["clone", "master", "bundle"].contains($0.name)
+        }
         try mutedForXML(arguments, session) {
-            if let node, ["clone", "master", "bundle"].contains(element.name) {
-                try restartInstance(of: id, on: node, session)
+            if let node, let clone = clone?.id {
+                try restartInstance(of: clone, on: node, session)
             } else {
                 try restartResources([id], session, restoresTargetRole: true)
             }

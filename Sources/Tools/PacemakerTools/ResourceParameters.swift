@@ -51,7 +51,7 @@ func runParameterCommand(
         let change = XMLElement(type, ["id": id, name: arguments.value("parameter-value") ?? ""])
         _ = try session.connection().change([.modify(change, in: .section(.resources))], expecting: nil)
     } else if let name = arguments.value("set-parameter") {
-        guard let value = arguments.value("parameter-value") else {
+        guard let value = arguments.value("parameter-value"), !value.isEmpty else {
             throw CommandFailure.usage("-p requires a value: use -v VALUE")
         }
         try change(name, to: value)

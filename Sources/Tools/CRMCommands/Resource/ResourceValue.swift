@@ -42,8 +42,8 @@ package struct ResourceValue {
         let holder = forces ? Holder(id) : try self.holder(id, isDeleting: value == nil, draft)
         var lines = holder.remarks
         let resource = try draft.requireResource(holder.id)
-        // Also change values set on group members, which would override the group's value.
-        let hasOnePlace = setID != nil || pairID != nil || resource.name != "group"
+        // Also change meta-attributes set on group members, which would override the group's value.
+        let hasOnePlace = setID != nil || pairID != nil || resource.name != "group" || setName != "meta_attributes"
         let members = hasOnePlace ? [] : resource.children("primitive").filter { !entries(in: $0).isEmpty }
         for part in members + [resource] {
             guard let id = part.id, value != nil || !entries(in: part).isEmpty else { continue }
