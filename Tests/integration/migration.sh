@@ -35,8 +35,14 @@ test_refusals() {
         printf "[Service]\nKillMode=mixed\n" >/run/systemd/system/pacemaker.service.d/kill.conf
         systemctl daemon-reload
         systemd-run --quiet --unit=client --property=Requires=corosync.service sleep 3000'
+    at beta sh -ec 'printf "#!/bin/sh\nexit 3\n" | install /dev/stdin /etc/init.d/legacy
+        cibadmin --create --scope resources --xml-pipe; crm_resource --wait' <<'END'
+<primitive id="legacy" class="service" type="legacy"><meta_attributes id="legacy-meta">
+<nvpair id="legacy-role" name="target-role" value="Stopped"/></meta_attributes></primitive>
+END
     migrate 107 alpha
-    said "would kill the resources on beta.*will stop client.service on beta"
+    said "Change it to lsb:legacy.*would kill the resources on beta.*will stop client.service on beta"
+    at beta sh -ec 'crm_resource --delete --resource legacy --resource-type primitive; crm_resource --cleanup; crm_resource --wait'
     at beta sh -ec 'systemctl stop client; rm -r /run/systemd/system/pacemaker.service.d; systemctl daemon-reload'
 }
 
@@ -71,9 +77,9 @@ test_boot_warning() {
 
 # This is what `pcs cluster node add --start` does on a node that has both stacks.
 test_new_node() {
-    at beta sh -ec 'lockstep cluster stop; lockstep-unit-names off; mv /var/lib/pacemaker/cib /root/; systemctl start corosync'
+    at beta sh -ec 'systemctl stop lockstepd; lockstep-unit-names off; mv /var/lib/pacemaker/cib /root/; systemctl start corosync'
     ! at beta systemctl start pacemaker || fail "Pacemaker has joined a Lockstep cluster"
-    at beta journalctl -u pacemaker | grep 'the other nodes run Lockstep' || fail "the journal does not say why Pacemaker failed"
+    wait_for 30 "the reason in the journal" at beta journalctl --quiet --grep 'the other nodes run Lockstep'
     at beta sh -ec 'systemctl stop pacemaker corosync; mv /root/cib /var/lib/pacemaker/; lockstep cluster start'
     wait_for 120 "beta to rejoin" shows 'Online: \[ alpha beta \]'
 }
@@ -95,6 +101,9 @@ for suite in ${SUITES:-bookworm}; do
     keeps_dampening
     survives_power_failure pacemaker
     [ "$(at alpha crm_attribute --quiet --query --name batch-limit)" = 17 ] || fail "a change made under Lockstep was lost"
+    at beta systemctl --quiet disable pacemaker corosync
+    migrate 0 alpha
+    ! at beta systemctl is-enabled lockstepd || fail "the migration has enabled the cluster at boot on beta"
     check_safety
     echo "$(at alpha pacemakerd --version | head -n 1): migrated, rolled back and returned without disturbing a resource"
 done

@@ -89,7 +89,14 @@ struct MigratingCluster {
         let script = NodeFacts.script(
             for: destination, agents: agents, secrets: secrets,
             keyFile: configuration.settings.totem.crypto.keyFile ?? configuration.directory.authKey)
-        return NodeFacts(report: try node.query(script, to: "check the node"))
+        let services = try cib.document.query(xpath: "//primitive[@class='service']").compactMap { $0["type"] }
+        let initScripts = """
+            for name in \(Set(services).sorted().map(shellWord).joined(separator: " ")); do
+                [ ! -x "/etc/init.d/$name" ] || grep -qE 'init-functions|init-d-script|init.d/functions' "/etc/init.d/$name" ||
+                    echo "plainInitScript $name"
+            done
+            """
+        return NodeFacts(report: try node.query(initScripts + "\n" + script, to: "check the node"))
     }
 
     // MARK: - Waiting

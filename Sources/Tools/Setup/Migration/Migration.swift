@@ -148,11 +148,16 @@ struct Migration {
         session.console.print(
             staysInMaintenance ? "Staying in maintenance mode, as before" : "Leaving maintenance mode")
         try cluster.setMaintenanceMode(record.maintenanceMode)
-        let disabled = cluster.nodes.filter { stack == record.origin && recorded($0)?.wasEnabled == false }
+        // Some agents, such as PAF, rely on a fenced node not rejoining by itself.
+        let disabled = cluster.nodes.filter { recorded($0)?.wasEnabled == false }
         for node in disabled { try node.disable(stack) }
         for node in cluster.nodes { try node.removeRecord() }
         let names = list(cluster.nodes.map(\.name), last: "and")
-        session.console.print("\(stack) is running on \(names)\(disabled.isEmpty ? ", and is enabled at boot" : "").")
+        let atBoot =
+            disabled.isEmpty
+            ? ", and is enabled at boot"
+            : ". As before, the cluster does not start at boot on \(list(disabled.map(\.name), last: "or"))"
+        session.console.print("\(stack) is running on \(names)\(atBoot).")
     }
 
     // MARK: - Helpers

@@ -133,6 +133,9 @@ struct MigrationChecks {
             warnings += facts[.corosyncOptions].map { "Lockstep ignores COROSYNC_OPTIONS=\($0) on \(node)" }
         }
         checkClients(facts, of: node)
+        errors += facts[.plainInitScript].map {
+            "for service:\($0), Pacemaker may run /etc/init.d/\($0), whereas Lockstep asks systemd. Change it to lsb:\($0) or systemd:\($0)."
+        }.filter { !errors.contains($0) }
         errors += facts.killModeErrors(on: node)
         errors += facts[.missingAgent].map { "\(destination) cannot use the agent \($0), which is active on \(node)" }
         risks += facts[.missingSecret].map { "\(node) lacks the secret \($0). Where it exists, run: cibsecret sync" }
