@@ -198,3 +198,28 @@ def test_data_on_shared_storage_must_be_usable_on_every_node(pair):
     n1.sh("systemctl start books; crm protect books --data shared")
     n2.sh("umount /var/lib/books")
     assert "books keeps data on n2" in words(n1, "crm check survive", status=1)
+
+
+def test_aliases_queues_private_directories_links_and_targets(pair):
+    n1, n2 = pair.hosts
+    add_service(pair, "store", "WorkingDirectory=/var/spool/letters", "[Install]", "Alias=stored.service")
+    add_service(pair, "feeder", "[Unit]", "Requires=stored.service")
+    for host in pair.hosts:
+        host.sh("mkdir /var/spool/letters; systemctl enable store")
+    n1.sh("systemctl start feeder")
+    assert "/var/spool/letters" in words(n1, "crm protect feeder --data disposable")
+    n1.sh("crm protect store --data disposable; crm --wait node standby n1")
+    assert active_on(pair, "store", "feeder") == ["n2", "n2"]
+    assert n2.sh("systemctl is-enabled store", status=1) == "disabled\n"
+
+    n1.sh("crm node online n1; mkdir -m 750 /etc/private; echo token >/etc/private/store")
+    assert "every user there could read it" in words(n1, "! crm protect store --file /etc/private/store --copy-files")
+    n2.sh("mkdir -m 750 /etc/private")
+    n1.sh("crm protect store --file /etc/private/store --copy-files")
+    n1.sh("echo key >/etc/store.key; ln -s ../store.key /etc/private/key")
+    assert "/etc/store.key does not exist" in words(n1, "! crm protect store --file /etc/private --copy-files")
+
+    add_service(pair, "worker")
+    n2.add_unit("all.target", "[Unit]\nWants=worker.service\n")
+    n2.sh("systemctl start all.target")
+    assert "all.target starts worker" in words(n1, "crm protect worker", status=1)

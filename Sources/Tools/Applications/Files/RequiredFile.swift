@@ -26,6 +26,18 @@ struct RequiredFile: Equatable {
     let group: String
     /// A file's digest, or a link's target.
     let content: String
+    /// Whether a directory above it keeps other users out. Nodes may differ in that.
+    private let isShielded: Bool
+
+    static func == (a: Self, b: Self) -> Bool {
+        (a.path, a.kind, a.permissions, a.content) == (b.path, b.kind, b.permissions, b.content)
+    }
+
+    private static func isShielded(_ path: String) -> Bool {
+        var (status, parent) = (stat(), parentDirectory(of: path))
+        return parent.count < path.count
+            && (stat(parent, &status) == 0 && status.st_mode & S_IXOTH == 0 || isShielded(parent))
+    }
 
     /// Returns the first 1,000 entries at and below some paths, with each directory before its entries. Only a link to a
     /// directory at one of the paths themselves is followed.
@@ -63,10 +75,15 @@ struct RequiredFile: Equatable {
             (kind, content) = (.file, bytes.map(md5Digest) ?? "\(status.st_size) bytes")
         default: return nil
         }
-        self.path = path
+        (self.path, isShielded) = (path, Self.isShielded(path))
         mode = status.st_mode & 0o7777
         owner = Account(number: status.st_uid)?.name ?? String(status.st_uid)
         group = getgrgid(status.st_gid).map { String(cString: $0.pointee.gr_name) } ?? String(status.st_gid)
+    }
+
+    /// For a link on this node that leads nowhere, the absolute path that it names.
+    var missingTarget: String? {
+        kind == .link && access(path, F_OK) != 0 ? resolvedPath(path) : nil
     }
 
     var permissions: String { "\(owner):\(group) \(String(mode, radix: 8))" }
@@ -99,6 +116,12 @@ struct RequiredFile: Equatable {
         if let old, old.kind != kind {
             throw CommandFailure(
                 .failure, "it is a \(old.kind.rawValue) there, not a \(kind.rawValue). Remove it first")
+        }
+        if kind == .file, isShielded, mode & 0o006 != 0, !Self.isShielded(path) {
+            throw CommandFailure(
+                .unsafe,
+                "every user there could read it. First give \(parent) and the directories above it the same owners and modes there"
+            )
         }
         // The daemon's mask would keep the files' owners from listing the directories above them.
         let mask = umask(0o022)
@@ -137,7 +160,7 @@ extension RequiredFile {
         .object([
             "path": .string(path), "kind": .string(kind.rawValue), "mode": .integer(Int64(mode)),
             "owner": .string(owner),
-            "group": .string(group), "content": .string(content),
+            "group": .string(group), "content": .string(content), "shielded": .bool(isShielded),
         ])
     }
 
@@ -146,6 +169,7 @@ extension RequiredFile {
             let mode = json["mode"]?.integer.flatMap({ UInt32(exactly: $0) }), let owner = json["owner"]?.string,
             let group = json["group"]?.string, let content = json["content"]?.string
         else { return nil }
+        isShielded = json["shielded"] == .bool(true)
         (self.path, self.kind, self.mode, self.owner, self.group, self.content) = (
             path, kind, mode, owner, group, content
         )

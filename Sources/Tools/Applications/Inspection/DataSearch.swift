@@ -87,7 +87,10 @@ struct DataSearch {
         var workplaces: [String] = []
         for process in processes.sorted(by: { $0.startTime < $1.startTime }).prefix(100) {
             let directory = "/proc/\(process.id)"
-            workplaces += Self.paths(in: commandLine(of: process.id)) + [linkTarget("\(directory)/cwd") ?? "/"]
+            let current = linkTarget("\(directory)/cwd") ?? "/"
+            workplaces += Self.paths(in: commandLine(of: process.id)) + [current]
+            // A queue is empty most of the time.
+            if current.hasPrefix("/var/spool/") { add(written: current) }
             // Standard output and standard error are logs.
             for number in Directory.names(in: "\(directory)/fd").compactMap({ Int($0) }).sorted().prefix(1000)
             where number > 2 {

@@ -227,11 +227,13 @@ final class Inspection {
                 if let id = catalog.resource(ofUnit: starter) { return need(id, application.id) }
                 guard UnitInspection.mayRun(starter) else { return nil }
                 let remedy = starter.hasSuffix(".service") ? "Protect \(starter) first" : "Remove that dependency"
+                let alternative =
+                    ". Or stop it, with all units that are part of it, by running there: systemctl disable --now \(starter)"
                 return NodeFinding(
                     subject: application.id, kind: .obstacle,
                     detail:
                         "\(starter) starts \(application.workload.identity.value) by itself, so it could run on two nodes. "
-                        + "\(remedy). Or stop it, with all units that are part of it, by running there: systemctl disable --now \(starter)"
+                        + remedy + (starter.hasSuffix(".target") ? "" : alternative)
                 )
             }
     }

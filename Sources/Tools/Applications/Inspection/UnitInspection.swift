@@ -36,8 +36,14 @@ struct UnitInspection {
 
     // MARK: - Dependencies
 
-    /// The units that start this one. Targets are left out, because they are what enabling a unit attaches it to.
-    var starters: [String] { words(UnitSettings.starters).filter { !$0.hasSuffix(".target") } }
+    /// The units that start this one. Targets are left out while it is enabled, because that attaches it to them.
+    var starters: [String] {
+        let all = words(UnitSettings.starters)
+        let others = all.filter { !$0.hasSuffix(".target") }
+        return others != all
+            && ["static", "disabled"].contains(properties("UnitFileState", ofUnit: name)?["UnitFileState"])
+            ? all : others
+    }
 
     /// Returns whether a unit is active, or will be after a boot. In doubt, it may.
     static func mayRun(_ unit: String) -> Bool {
@@ -94,7 +100,7 @@ struct UnitInspection {
             ownedBy: values["ActiveState"] == "active" || !keepsRunning ? nil : values["User"])
     }
 
-    /// Returns the package that has installed a file, with its directories in /var/lib.
+    /// Returns the package that has installed a file, with its directories in /var/lib and /var/spool.
     private static func package(of file: String) -> (name: String, directories: [String])? {
         func lines(_ program: String, _ arguments: String...) -> [String]? {
             systemCommand(program, arguments).flatMap { $0.status == 0 ? $0.lines : nil }
@@ -112,7 +118,9 @@ struct UnitInspection {
         let script = (lines("dpkg-query", "--control-show", name, "postinst") ?? []).filter {
             !trimmed($0).hasPrefix("#")
         }
-        let directories = (files + script.flatMap(DataSearch.paths)).filter { $0.hasPrefix("/var/lib/") }
+        let directories = (files + script.flatMap(DataSearch.paths)).filter {
+            $0.hasPrefix("/var/lib/") || $0.hasPrefix("/var/spool/")
+        }
         return (name, directories.filter { $0.split(separator: "/").count == 3 })
     }
 }

@@ -78,6 +78,14 @@ struct ReadinessCheck {
                 remedy: "Create it there, or run this command with --copy-files on a node that has it")
         }
         problems += paths.compactMap(RequiredFile.refusal).map { Lack($0) }
+        let files = RequiredFile.all(under: paths)
+        // Outside /etc, a link may lead to something that the service creates.
+        problems += files.compactMap(\.missingTarget).filter { isPath($0, within: "/etc") }.prefix(1).filter(isLocal)
+            .map {
+                Lack(
+                    "\($0) does not exist, although one of its files links to it",
+                    remedy: "Name that with --file too, or remove the link")
+            }
         if let agent = AgentReference(of: primitive.element), agent != .remoteConnection,
             let problem = problem(of: agent, primitive, budget: &budget)
         {
@@ -103,7 +111,7 @@ struct ReadinessCheck {
                     subject: primitive.id, kind: .notReady,
                     detail: printable($0.text) + (advises ? ". " + $0.remedy : ""))
             }
-            + RequiredFile.all(under: paths).map { $0.finding(about: primitive.id) }
+            + files.map { $0.finding(about: primitive.id) }
     }
 
     private static func choice(of primitive: ConfiguredPrimitive) -> Bool? {

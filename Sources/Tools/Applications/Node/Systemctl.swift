@@ -65,7 +65,7 @@ func activeDependents(of unit: String) -> [String] {
 /// Keeps systemd on this host from starting a unit at boot. Returns whether the unit was enabled.
 ///
 /// `systemctl disable` also deletes the link through which systemd knows a unit file outside its own directories, so that
-/// link is put back.
+/// link is put back. Its aliases, which other units may require, move to a directory where they do not count as enabling it.
 package func disableAtBoot(_ name: String, alsoStop: Bool) throws(CommandFailure) -> Bool {
     guard systemCommand("systemctl", ["is-enabled", "--", name])?.lines.first == "enabled",
         let unit = properties("Id", ofUnit: name)?["Id"]
@@ -73,8 +73,17 @@ package func disableAtBoot(_ name: String, alsoStop: Bool) throws(CommandFailure
     let template = unit.firstIndex(of: "@").map { unit[...$0] + unit[(unit.lastIndex(of: ".") ?? unit.endIndex)...] }
     let links = [unit, template.map(String.init)].compactMap { $0.map { "/etc/systemd/system/" + $0 } }
         .compactMap { path in linkTarget(path).map { (path: path, target: $0) } }
+    // The aliases for D-Bus would let any client start it.
+    let aliases = (properties("Names", ofUnit: unit)?["Names"] ?? "").split(separator: " ")
+        .filter { $0 != unit && !$0.hasPrefix("dbus-") }
+        .compactMap { alias in linkTarget("/etc/systemd/system/" + alias).map { (name: alias, target: $0) } }
     defer {
         for link in links { symlink(link.target, link.path) }
+        for alias in aliases {
+            let directory = "/usr/local/lib/systemd/system"
+            try? Directory.create(directory, mode: 0o755)
+            symlink(alias.target, "\(directory)/\(alias.name)")
+        }
         try? systemctl(["daemon-reload"])
     }
     try systemctl(["disable", "--no-reload"] + (alsoStop ? ["--now"] : []) + ["--", unit])

@@ -85,6 +85,7 @@ struct ProtectPlanner {
                 try refuse([
                     "\(id) has data on \(list(holders, last: "and")), but is not running there. "
                         + "First \(survey.running.isEmpty ? "start it on" : "move it to") the node whose data it should keep"
+                        + (survey.running.isEmpty ? "" : ", or delete the data on the other nodes")
                 ])
             }
             application.home = application.home ?? home
