@@ -487,15 +487,42 @@ def test_standby_without_its_tablespace_is_neither_started_nor_left_to_take_over
 def test_objects_and_settings_of_users_do_not_disturb_the_agent(new_cluster):
     cluster = new_cluster()
     cluster.set_up()
+    cluster.sh("n1", f"echo shared_bufers = 1 >{CONFIGURATION}/conf.d/typo.conf")
+    for command in ("restart", "switchover"):
+        assert "shared_bufers" in cluster.crm(f"postgresql {command} db", check=False).stderr
+    cluster.sh("n1", f"rm {CONFIGURATION}/conf.d/typo.conf")
+
+    cluster.sql("n1", "create subscription feed connection 'port=1' publication all_rows with (connect = off); alter subscription feed enable; select pg_reload_conf()")
+    expect_status(cluster, "ALTER SUBSCRIPTION feed")
+    cluster.sql("n1", "alter subscription feed disable")
+
     cluster.sql("n1", """alter database shop set synchronous_commit = remote_apply;
         create function public.pg_create_physical_replication_slot(text, bool) returns void language plpgsql as $$ begin raise 'mine'; end $$;
         create function audit() returns event_trigger language plpgsql as $$ begin raise 'no DDL today'; end $$;
         create event trigger audit on ddl_command_end execute function audit(); alter event trigger audit enable always""")
     cluster.crm("--wait resource param db-server set slot_limit 10GB")
     expect_status(cluster, "no DDL today")
-    cluster.sql("n2", "select pg_wal_replay_pause()")
+    cluster.sql("n2", "select pg_wal_replay_pause(); alter system set recovery_target_name = old")
     assert cluster.write(limit=60)
     cluster.crm("--wait node standby n2")
     cluster.sql("n1", "select pg_drop_replication_slot(slot_name) from pg_replication_slots")
     cluster.crm("node online n2")
     cluster.wait_until_replicating()
+    assert not cluster.sql("n2", "select name from pg_file_settings where name = 'recovery_target_name'")
+
+
+@pytest.mark.long
+def test_lock_in_another_database_is_no_failure(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    before = cluster.write()
+    cluster.sql("n1", "begin; lock pg_class; select pg_sleep(70)")
+    assert cluster.write(limit=30).server == before.server
+
+
+def test_setup_does_not_take_the_configuration_of_a_database_in_another_directory(new_cluster):
+    cluster = new_cluster()
+    cluster.form()
+    cluster.create_database()
+    cluster.sh("n2", f"pg_createcluster {postgresql.VERSION} main --datadir /var/lib/postgresql/other")
+    assert "belongs to another database" in cluster.crm(cluster.setup_command(), check=False).stderr

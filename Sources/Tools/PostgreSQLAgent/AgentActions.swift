@@ -111,6 +111,10 @@ private struct AgentActions {
         let began = Instant.now()
         var (connection, refusal) = (SQLConnection?.none, (any Error)?.none)
         do { connection = try server.connect(timeout: timeout * 2 / 3) } catch { refusal = error }
+        // A lock in the database postgres does not concern the clients of the others.
+        if connection == nil, server.isCatalogLocked(), let other = try? server.connect(database: "template1") {
+            (connection, refusal) = (other, nil)
+        }
         // A standby would replay the lock again after a restart.
         if connection == nil, Instant.now() - began > timeout / 2,
             !(node.directory.isStandby && server.isCatalogLocked())

@@ -88,12 +88,15 @@ struct DataDirectory {
     ///
     /// - Returns: Whether the file has changed.
     @discardableResult
-    func configure(_ values: [String: String]) throws -> Bool {
+    func configure(_ values: [String: String], removing names: [String] = []) throws -> Bool {
         let file = path + "/postgresql.auto.conf"
         return try user.acting {
             let old = fileExists(file) ? try user.readText(file).split(separator: "\n").map(String.init) : []
             let own = values.map { "\($0.key) = \(settingLiteral($0.value))" }.sorted()
-            let others = old.filter { values[trimmed($0).prefix { $0 != "=" && !$0.isWhitespace }.lowercased()] == nil }
+            let others = old.filter { line in
+                let name = trimmed(line).prefix { $0 != "=" && !$0.isWhitespace }.lowercased()
+                return values[name] == nil && !names.contains(name)
+            }
             guard (others + own).sorted() != old.sorted() else { return false }
             try Self.replace(file, with: (others + own).map { $0 + "\n" }.joined())
             return true

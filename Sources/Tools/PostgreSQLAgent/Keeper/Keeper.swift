@@ -26,7 +26,7 @@ final class Keeper {
     private var lastProblem: String?
     /// Why a server that is up has not let the agent in.
     private var refusal: String?
-    /// What is wrong with the configuration files, which the next start would read.
+    /// What is wrong with the configuration, which only the next start or failover would show.
     private var mistake: String?
     private var nextInspection = Instant.now() + .seconds(2)
     private var hasSeenCrash = false
@@ -179,7 +179,8 @@ final class Keeper {
         _ = connect()
         mistake =
             (try? node.server.configured("port")) == nil
-            ? "its configuration has an error, so it would not start again" : nil
+            ? "its configuration has an error, so it would not start again, and commits would wait if a node failed"
+            : nil
         // A rule that has a type despite its error is only ineffective.
         if let line = try? connection.query(
             "SELECT line_number FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL"
@@ -187,6 +188,14 @@ final class Keeper {
             mistake = "line \(line[0]) of its pg_hba.conf has an error, so it would not start again"
         }
         nextInspection = .now() + .seconds(mistake ?? refusal == nil ? 60 : 2)
+        // By default, a subscription confirms changes to its publisher before any standby has them.
+        let unsafe = try? connection.query(
+            "SELECT quote_ident(subname) FROM pg_subscription WHERE subenabled AND NOT pg_is_in_recovery() "
+                + "AND lower(subsynccommit) NOT IN ('on', 'true', 'remote_apply')")
+        if mistake == nil, node.policy.mode != .asynchronous, let name = unsafe?.first?[0] {
+            mistake =
+                "a failover could lose rows that it has subscribed to. Run: ALTER SUBSCRIPTION \(name) SET (synchronous_commit = on)"
+        }
     }
 
     private func connect() -> SQLConnection? {

@@ -299,7 +299,8 @@ final class StandbyDuty {
             var values = try DatabaseSurvey.missingSettings(server.configured)
             values.merge(node.directory.settings(awaiting: .blocked)) { $1 }
             (values["wal_log_hints"], values["primary_conninfo"]) = ("on", "")
-            try node.directory.configure(values)
+            // A standby that is started by hand would stop at the target of an old restore, and promote itself.
+            try node.directory.configure(values, removing: ServerOptions.recoveryTargets)
             starter = try server.launch(overrides: ServerOptions.ofStandby(in: facts), variables: node.serverVariables)
             return nil
         } catch {

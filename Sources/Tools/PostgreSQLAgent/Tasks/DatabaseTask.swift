@@ -16,6 +16,8 @@ package enum DatabaseTask: String {
     case survey
     /// Looks for the `DatabaseNeeds` in the argument.
     case check
+    /// Fails if PostgreSQL rejects its configuration files.
+    case parse
     /// Creates a database, without starting it.
     case create
     /// Saves the configuration, and keeps systemd from starting the database or the unit in the argument at boot.
@@ -74,6 +76,7 @@ package enum DatabaseTask: String {
             let problems = try DatabaseNeeds(try JSON(parsing: argument.utf8)).problems(in: server.directory)
             return JSON.object(["problems": JSON(strings: problems)]).text
         case .undo: try undo(server, to: DatabaseSurvey(try JSON(parsing: argument.utf8)), systemd)
+        case .parse: _ = try server.configured("port")
         case .create: try create(server)
         case .prepare:
             try prepare(server, nodeCount: Int(argument) ?? 2, session)

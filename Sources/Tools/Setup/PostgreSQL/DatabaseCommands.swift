@@ -93,6 +93,21 @@ private func requirePrimary(_ database: DatabaseOverview, _ session: Session) th
     return primary.name
 }
 
+/// A server would not start again, and a primary could not reload its files to stop waiting for it.
+private func requireValidFiles(on nodes: [String], _ database: DatabaseOverview, _ session: Session)
+    throws(CommandFailure)
+{
+    for node in nodes {
+        do { try DatabaseTask.parse.run(on: node, database.parameters, nil, session) } catch {
+            // A user who is restricted by ACLs cannot run tasks.
+            if error.code == .insufficientPrivileges { return }
+            throw CommandFailure(
+                .configuration, error.message,
+                advice: "Nothing was changed. Correct the configuration of PostgreSQL first.")
+        }
+    }
+}
+
 /// Warns of what a switchover would break, and asks on a terminal.
 private func accept(_ consequences: [String], _ session: Session) throws {
     for consequence in consequences { session.console.warning(consequence) }
@@ -121,6 +136,7 @@ private func switchOver(
             advice: "Nothing was changed. To follow the standbys, run: \(session.programName) postgresql status")
     }
     try requireNoPreference(against: node, database, session)
+    try requireValidFiles(on: [node, primary], database, session)
     try accept(database.advice.consequences(ofSwitchingTo: node).filter { !accepted.contains($0) }, session)
     session.facilities.interruptions.hold()
     defer { session.facilities.interruptions.release() }
@@ -180,6 +196,7 @@ private func restart(_ session: Session, _ arguments: Arguments) throws {
     }
     let successor = database.successors.first(where: standbys.contains) ?? standbys[0]
     try requireNoPreference(against: successor, database, session)
+    try requireValidFiles(on: standbys + [primary], database, session)
     let accepted = database.advice.consequences(ofSwitchingTo: successor)
     try accept(accepted, session)
     for node in standbys {
