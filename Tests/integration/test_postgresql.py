@@ -492,7 +492,8 @@ def test_objects_and_settings_of_users_do_not_disturb_the_agent(new_cluster):
         assert "shared_bufers" in cluster.crm(f"postgresql {command} db", check=False).stderr
     cluster.sh("n1", f"rm {CONFIGURATION}/conf.d/typo.conf")
 
-    cluster.sql("n1", "create subscription feed connection 'port=1' publication all_rows with (connect = off); alter subscription feed enable; select pg_reload_conf()")
+    cluster.sql("n1", "create subscription feed connection 'port=1' publication all_rows with (connect = off);"
+                " alter subscription feed enable; select pg_reload_conf()")
     expect_status(cluster, "ALTER SUBSCRIPTION feed")
     cluster.sql("n1", "alter subscription feed disable")
 
