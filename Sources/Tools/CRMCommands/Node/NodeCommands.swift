@@ -133,7 +133,7 @@ private func requireSuccessors(of names: [String], _ session: Session) throws(Co
         let others = database.nodes.filter { !names.contains($0.name) && $0.state != nil }
         guard database.state.facts.runningPrimary.map(names.contains) == true, !others.contains(where: \.isPromotable)
         else { continue }
-        // Whoever puts the last node in standby means to stop the database.
+        // An administrator who puts the last node in standby means to stop the database.
         let available = try session.cluster.status().nodes.filter { !$0.isStandby }.map(\.name)
         guard let other = others.first(where: { available.contains($0.name) }) else { continue }
         throw CommandFailure(
