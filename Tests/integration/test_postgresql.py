@@ -517,7 +517,12 @@ def test_lock_in_another_database_is_no_failure(new_cluster):
     cluster = new_cluster()
     cluster.set_up()
     before = cluster.write()
-    cluster.sql("n1", "begin; lock pg_class; select pg_sleep(70)")
+    cluster.sh("n1", "psql -c 'lock pg_class; select pg_sleep(300)' </dev/null >/dev/null 2>&1 &", user="postgres")
+    waiting = []
+    for _ in range(2):
+        time.sleep(70)
+        waiting.append(int(cluster.sh("n1", "pgrep -cf '[s]tartup waiting'").stdout))
+    assert waiting[0] == waiting[1], "the agent's logins use up the connections"
     assert cluster.write(limit=30).server == before.server
 
 
@@ -527,3 +532,20 @@ def test_setup_does_not_take_the_configuration_of_a_database_in_another_director
     cluster.create_database()
     cluster.sh("n2", f"pg_createcluster {postgresql.VERSION} main --datadir /var/lib/postgresql/other")
     assert "belongs to another database" in cluster.crm(cluster.setup_command(), check=False).stderr
+
+
+def test_database_that_a_node_brings_along_is_left_alone(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.crm("--wait node standby n2")
+    cluster.sh("n2", f"mv {cluster.data_directory} {cluster.data_directory}.mine; initdb --no-sync {cluster.data_directory}", user="postgres")
+    cluster.sh("n2", f"pg_ctlcluster {VERSION} main start")
+    cluster.sql("n2", "create table own as select pg_postmaster_start_time() as began")
+    cluster.crm("--wait resource refresh db n2")
+    cluster.crm("--wait node online n2", check=False)
+    expect_status(cluster, "holds another database, which has data")
+    assert cluster.sql("n2", "select began = pg_postmaster_start_time() from own") == "t"
+    cluster.sh("n2", f"test ! -e {cluster.data_directory}/standby.signal && pg_ctlcluster {VERSION} main stop")
+    cluster.crm("postgresql rebuild db n2")
+    cluster.crm("resource cleanup db")
+    cluster.wait_until_replicating()

@@ -60,9 +60,10 @@ def wait_until_replicating(lab):
 
 def test_existing_database_is_protected_restored_and_handed_back(lab):
     first, second = lab.hosts
-    first.sh(f"systemd-run --unit=shop --property=Requires={UNIT}.service sleep infinity")
-    assert "shop.service requires" in first.sh(f"crm -F script run postgresql id=db virtual-ip:ip={SERVICE_ADDRESS} 2>&1", status=1)
-    first.sh("systemctl stop shop")
+    for host in lab.hosts:
+        host.sh(f"systemd-run --unit=shop --property=Requires={UNIT}.service sleep infinity")
+        assert "shop.service requires" in first.sh(f"crm -F script run postgresql id=db virtual-ip:ip={SERVICE_ADDRESS} 2>&1", status=1)
+        host.sh("systemctl stop shop")
     follow(lab, "Setting it up")
     assert client(lab, "insert into rows values (2) returning pg_is_in_recovery()") == "f"
     eventually(lambda: client(lab, "select pg_is_in_recovery()", "10.77.1.51") == "t", "the readers' address on the standby")

@@ -206,6 +206,7 @@ def test_aliases_queues_private_directories_links_and_targets(pair):
     add_service(pair, "feeder", "[Unit]", "Requires=stored.service")
     for host in pair.hosts:
         host.sh("mkdir /var/spool/letters; systemctl enable store")
+    n2.sh("mkdir -p /usr/local/lib/systemd/system; ln -s /lib/systemd/system/former.service /usr/local/lib/systemd/system/stored.service")
     n1.sh("systemctl start feeder")
     assert "/var/spool/letters" in words(n1, "crm protect feeder --data disposable")
     n1.sh("crm protect store --data disposable; crm --wait node standby n1")
@@ -223,3 +224,35 @@ def test_aliases_queues_private_directories_links_and_targets(pair):
     n2.add_unit("all.target", "[Unit]\nWants=worker.service\n")
     n2.sh("systemctl start all.target")
     assert "all.target starts worker" in words(n1, "crm protect worker", status=1)
+    n2.sh("systemctl enable worker")
+    assert "all.target starts worker" in words(n1, "crm protect worker", status=1)
+
+    n1.sh("crm --force unprotect feeder; crm --force unprotect store")
+    n2.sh("systemctl is-active stored; test ! -L /usr/local/lib/systemd/system/stored.service")
+
+
+def test_files_that_a_copy_would_spoil_or_a_node_lacks(pair):
+    n1, n2 = pair.hosts
+    add_service(pair, "app", "EnvironmentFile=-/etc/optional.env", "EnvironmentFile=/etc/app.env", "[Install]", "WantedBy=default.target")
+    n1.sh("echo A=1 >/etc/app.env; systemctl enable --now app")
+    assert "n2: /etc/app.env does not exist" in words(n1, "crm protect app", status=1)
+    n1.sh("crm protect app --file /etc/app.env --copy-files")
+    n1.sh("echo A=2 >/etc/app.env")
+    for host in pair.hosts:
+        host.sh("setfacl -m u:nobody:r /etc/app.env")
+        assert "has an ACL" in words(n1, "crm --force resource sync app", status=1)
+        host.sh("setfacl -b /etc/app.env")
+    assert n2.sh("cat /etc/app.env") == "A=1\n"
+
+
+def test_unit_in_maintenance_is_not_started_through_another(pair):
+    n1, _ = pair.hosts
+    add_service(pair, "store")
+    add_service(pair, "feeder", "[Unit]", "Requires=store.service")
+    add_service(pair, "client", "[Unit]", "PartOf=store.service")
+    n1.sh("crm protect store; crm protect feeder; crm protect client")
+    n1.sh("crm resource run-unmanaged store sh -c 'systemctl stop store; sleep 15; ! systemctl is-active store'")
+    assert active_on(pair, "store", "feeder") == ["n1", "n1"]
+    for command in ("maintenance on", "resource unmanage"):
+        assert "crm maintenance on feeder" in words(n1, f"! crm {command} store")
+    n1.sh("crm maintenance on feeder; crm maintenance on store")

@@ -179,7 +179,18 @@ def test_crm_resource_touches_only_what_it_is_asked_to(pair):
     add_unit(pair, "app.service", SLEEPER)
     pair.configure("primitive app systemd:app\nclone apps app\nprimitive member ocf:pacemaker:Dummy params fake=own\ngroup all member")
     before = [setting(host, "app", "MainPID") for host in pair.hosts]
-    n1.sh("crm_resource --restart --resource app --node n1")
+    assert "run: crm_resource resource" not in " ".join(n1.sh("crm_resource --restart --resource app --node n1 2>&1").split())
     assert setting(n1, "app", "MainPID") not in (before[0], "0") and setting(n2, "app", "MainPID") == before[1]
     n1.sh("crm_resource -r member -p fake -v ''", status=64)
     assert n1.sh("crm_resource -r all -p fake -v other >&2; crm_resource -r all -d fake >&2; crm_resource -r member -g fake") == "own\n"
+
+
+def test_crm_refuses_empty_values_and_leaves_a_member_in_maintenance(pair):
+    n1, _ = pair.hosts
+    pair.configure("primitive member ocf:pacemaker:Dummy params fake=own meta maintenance=true\ngroup all member")
+    for command in ("resource param member set fake", "configure set member.fake"):
+        assert "is empty" in n1.sh(f"! crm {command} '' 2>&1")
+    assert "member is still unmanaged" in n1.sh("crm resource maintenance all on; crm resource maintenance all off 2>&1")
+    assert "maintenance=true" in n1.sh("crm configure show member")
+    assert "maintenance=true" not in n1.sh("crm --force resource maintenance all off; crm configure show member")
+    assert n1.sh("crm cluster stop >&2; ! systemctl is-active lockstepd") == "inactive\n"

@@ -25,13 +25,13 @@ package func runProgram(
     }
     let streams = StandardStreams()
     let console = standardConsole(environment, arguments, streams)
+    let tool = pacemakerTools.first { $0.name == name }
+    // Advice names commands that Pacemaker's tools do not have.
     let session = Session(
-        programName: name, console: console, environment: environment,
+        programName: tool == nil ? name : "lockstep", console: console, environment: environment,
         facilities: systemServices(programName: name, environment, console, streams), dispatcher: CommandTable(),
         hosted: hosted)
-    if let program = pacemakerTools.first(where: { $0.name == name }) {
-        return runPacemakerTool(program, Array(arguments.dropFirst()), session)
-    }
+    if let tool { return runPacemakerTool(tool, Array(arguments.dropFirst()), session) }
     return runCommandLine(Array(arguments.dropFirst()), session, asCrmsh: name == "crm")
 }
 

@@ -50,6 +50,13 @@ private struct AgentActions {
     }
 
     func perform(_ action: String, isProbe: Bool) throws -> ResultCode {
+        if ["monitor", "start", "stop"].contains(action), let state = node.stateIfDatabaseIsForeign() {
+            let problem =
+                "\(node.directory.path) holds another database, which has data. Stop it, move it away, and run: crm resource cleanup"
+            try? node.publish(ServerCondition(.stopped, because: problem), state)
+            if action == "start" { throw CommandFailure(.notInstalled, problem) }
+            return action == "stop" ? .ok : .notRunning
+        }
         switch action {
         case "monitor": return try monitor(isProbe: isProbe)
         case "start": try start()
@@ -110,11 +117,7 @@ private struct AgentActions {
         }
         let began = Instant.now()
         var (connection, refusal) = (SQLConnection?.none, (any Error)?.none)
-        do { connection = try server.connect(timeout: timeout * 2 / 3) } catch { refusal = error }
-        // A lock in the database postgres does not concern the clients of the others.
-        if connection == nil, server.isCatalogLocked(), let other = try? server.connect(database: "template1") {
-            (connection, refusal) = (other, nil)
-        }
+        do { connection = try connectDespiteLocks() } catch { refusal = error }
         // A standby would replay the lock again after a restart.
         if connection == nil, Instant.now() - began > timeout / 2,
             !(node.directory.isStandby && server.isCatalogLocked())
@@ -138,6 +141,17 @@ private struct AgentActions {
             try node.keeper.launch(.serving)
         }
         return isPrimary ? .runningPromoted : .ok
+    }
+
+    /// A lock in the database postgres does not concern the clients of the others.
+    private func connectDespiteLocks() throws -> SQLConnection {
+        func bypass() -> SQLConnection? { server.isCatalogLocked() ? try? server.connect(database: "template1") : nil }
+        // Each login that waits for the lock would take up a connection until then.
+        if let other = bypass() { return other }
+        do { return try server.connect(timeout: timeout * 2 / 3) } catch {
+            guard let other = bypass() else { throw error }
+            return other
+        }
     }
 
     /// Fails if a server that answers has refused all clients for too long.

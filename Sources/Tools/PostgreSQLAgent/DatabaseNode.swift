@@ -71,6 +71,16 @@ struct DatabaseNode {
         server.log("recorded \(new)")
     }
 
+    /// Returns the cluster's state if the data directory holds someone else's database, as on a node that has just joined.
+    /// The agent must neither stop nor change that.
+    func stateIfDatabaseIsForeign() -> DatabaseState? {
+        guard keeper.phase == nil, case let data = directory.data, data.label == nil, let system = data.system,
+            !keeper.isRebuildRequested || server.postmaster != nil, directory.hasUserData,
+            let state = try? cluster.read(), let record = state.facts.record
+        else { return nil }
+        return record.system == system ? nil : state
+    }
+
     /// Makes sure that the stopped server can only start as a standby, even by hand.
     func markAsStandby(node: String?) throws {
         let data = directory.data

@@ -10,6 +10,7 @@
 #include <sys/timerfd.h>
 #include <sys/types.h>
 #include <sys/un.h>
+#include <sys/xattr.h>
 
 #include "lockstep_crash.h"
 #include "lockstep_datagrams.h"

@@ -160,6 +160,12 @@ package struct FileSync {
                 .failure, "nothing was copied, because a file, directory or link would replace one of another kind",
                 advice: "First remove \(list(names, last: "and")).")
         }
+        if let copy = copies.first(where: { $0.file.hasExtraRights || $0.old?.hasExtraRights == true }) {
+            throw CommandFailure(
+                .failure,
+                "nothing was copied, because \(printable(copy.file.path)) has an ACL or capabilities, which would be lost",
+                advice: "First copy it to \(copy.node) with: rsync -aAX")
+        }
         var contents: [String: String] = [:]
         for copy in copies
         where copy.file.kind == .file && copy.file.content != copy.old?.content && contents[copy.file.path] == nil {

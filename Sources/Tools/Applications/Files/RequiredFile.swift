@@ -1,5 +1,6 @@
 internal import APIMessages
 internal import Agents
+internal import CLinux
 internal import CommandSession
 internal import CorosyncConf
 internal import Glibc
@@ -26,6 +27,8 @@ struct RequiredFile: Equatable {
     let group: String
     /// A file's digest, or a link's target.
     let content: String
+    /// Whether it has an ACL or capabilities. Those are not copied, because an ACL names users by their numbers.
+    let hasExtraRights: Bool
     /// Whether a directory above it keeps other users out. Nodes may differ in that.
     private let isShielded: Bool
 
@@ -77,6 +80,8 @@ struct RequiredFile: Equatable {
         }
         (self.path, isShielded) = (path, Self.isShielded(path))
         mode = status.st_mode & 0o7777
+        let rights = ["system.posix_acl_access", "system.posix_acl_default", "security.capability"]
+        hasExtraRights = rights.contains { name in pinned.withPath { getxattr($0, name, nil, 0) } > 0 }
         owner = Account(number: status.st_uid)?.name ?? String(status.st_uid)
         group = getgrgid(status.st_gid).map { String(cString: $0.pointee.gr_name) } ?? String(status.st_gid)
     }
@@ -86,7 +91,7 @@ struct RequiredFile: Equatable {
         kind == .link && access(path, F_OK) != 0 ? resolvedPath(path) : nil
     }
 
-    var permissions: String { "\(owner):\(group) \(String(mode, radix: 8))" }
+    var permissions: String { "\(owner):\(group) \(String(mode, radix: 8))\(hasExtraRights ? "+" : "")" }
 
     func finding(about resource: String) -> NodeFinding {
         let summary = md5Digest(of: Array("\(kind) \(permissions) \(content)".utf8))
@@ -161,6 +166,7 @@ extension RequiredFile {
             "path": .string(path), "kind": .string(kind.rawValue), "mode": .integer(Int64(mode)),
             "owner": .string(owner),
             "group": .string(group), "content": .string(content), "shielded": .bool(isShielded),
+            "extra-rights": .bool(hasExtraRights),
         ])
     }
 
@@ -169,7 +175,7 @@ extension RequiredFile {
             let mode = json["mode"]?.integer.flatMap({ UInt32(exactly: $0) }), let owner = json["owner"]?.string,
             let group = json["group"]?.string, let content = json["content"]?.string
         else { return nil }
-        isShielded = json["shielded"] == .bool(true)
+        (isShielded, hasExtraRights) = (json["shielded"] == .bool(true), json["extra-rights"] == .bool(true))
         (self.path, self.kind, self.mode, self.owner, self.group, self.content) = (
             path, kind, mode, owner, group, content
         )

@@ -1,4 +1,5 @@
 internal import CIBReading
+internal import CommandSession
 internal import JSONText
 internal import Linux
 

@@ -206,7 +206,7 @@ final class Inspection {
         if let covered {
             obstacles.append(
                 "\(application.id) opened \(covered) before its file system was mounted, so it is writing to the disk below. "
-                    + "Stop both, and copy the data again")
+                    + "Stop \(application.id), unmount the file system, and move the data from below into it")
         }
         return found + obstacles.map { NodeFinding(subject: application.id, kind: .obstacle, detail: printable($0)) }
     }

@@ -1,3 +1,5 @@
+internal import CIBReading
+internal import CommandSession
 internal import Linux
 internal import ToolSupport
 
@@ -36,13 +38,22 @@ struct UnitInspection {
 
     // MARK: - Dependencies
 
-    /// The units that start this one. Targets are left out while it is enabled, because that attaches it to them.
+    /// The units that would start this one even after it has been disabled.
     var starters: [String] {
-        let all = words(UnitSettings.starters)
-        let others = all.filter { !$0.hasSuffix(".target") }
-        return others != all
-            && ["static", "disabled"].contains(properties("UnitFileState", ofUnit: name)?["UnitFileState"])
-            ? all : others
+        words(UnitSettings.starters).filter { !$0.hasSuffix(".target") || !isOnlyEnabled(in: $0) }
+    }
+
+    private func isOnlyEnabled(in target: String) -> Bool {
+        func isLinked(_ target: Substring) -> Bool {
+            ["wants", "requires", "upholds"].contains {
+                linkTarget("/etc/systemd/system/\(target).\($0)/\(name)") != nil
+            }
+        }
+        // The status has a warning of its own for a unit that a generator attaches.
+        return isLinked(target[...])
+            || !["static", "disabled", "enabled", "linked", "indirect"].contains(
+                properties("UnitFileState", ofUnit: name)?["UnitFileState"])
+            || properties("Names", ofUnit: target)?["Names"]?.split(separator: " ").contains(where: isLinked) != false
     }
 
     /// Returns whether a unit is active, or will be after a boot. In doubt, it may.
@@ -52,12 +63,15 @@ struct UnitInspection {
     }
 
     /// Returns the cluster's units that this one depends on, and the other services that it does.
-    func requirements(_ units: UnitSettings, isManaged: (_ unit: String) -> Bool) throws(InspectionFailure) -> (
+    func requirements(
+        _ units: UnitSettings, through relations: [String] = UnitSettings.dependencies,
+        isManaged: (_ unit: String) -> Bool
+    ) throws(InspectionFailure) -> (
         managed: [String], others: [UnitInspection]
     ) {
         var (managed, read, seen, next) = ([String](), [self], Set([name]), 0)
         while next < read.count {
-            for other in read[next].words(UnitSettings.dependencies) where seen.insert(other).inserted {
+            for other in read[next].words(relations) where seen.insert(other).inserted {
                 if isManaged(other) {
                     managed.append(other)
                 } else if other.hasSuffix(".service"), !isSystemUnit(other),
@@ -129,4 +143,27 @@ struct UnitInspection {
 package func isSystemUnit(_ unit: String) -> Bool {
     ["lockstep", "lockstepd", "corosync", "pacemaker", "dbus"].contains { unit == $0 + ".service" }
         || unit.hasPrefix("systemd-") || unit.hasSuffix(".target")
+}
+
+extension ApplicationCatalog {
+    /// Returns the other applications whose recovery would make systemd start a unit among some resources. It asks the
+    /// systemd of this node, and only if an application depends on one of them.
+    package func starters(of ids: [String]) -> [String] {
+        let (named, units) = (Set(ids.flatMap(primitives(in:)).map(\.id)), UnitSettings())
+        var required: [String: [String]] = [:]
+        for application in applications
+        where !named.contains(application.id) && ids.contains(where: { isDependent(application.id, on: $0) }) {
+            guard let name = application.workload.unit, let unit = try? UnitInspection(name, units),
+                let found = try? unit.requirements(
+                    units, through: UnitSettings.startedDependencies, isManaged: { resource(ofUnit: $0) != nil })
+            else { continue }
+            required[application.id] = found.managed.compactMap(resource(ofUnit:))
+        }
+        var reached = named
+        while let next = required.first(where: { !reached.contains($0.key) && !reached.isDisjoint(with: $0.value) }) {
+            reached.insert(next.key)
+        }
+        return reached.subtracting(named).sorted().compactMap(primitive)
+            .filter { $0.isManaged && $0.meta["target-role"]?.lowercased() != "stopped" }.map(\.id)
+    }
 }

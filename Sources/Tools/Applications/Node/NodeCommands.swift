@@ -76,32 +76,12 @@ private func changeUnit(_ unit: String, _ action: String, _ session: Session) th
     case "dependents": return activeDependents(of: unit).joined(separator: " ")
     case "start": try systemctl(["start", "--", unit])
     // A unit that cannot be enabled, such as a generated one, must still be started.
-    case "enable-now": for verb in ["start", "enable"] { try systemctl([verb, "--", unit]) }
+    case "enable-now":
+        try systemctl(["start", "--", unit])
+        try enableAtBoot(unit)
     default: return try disableAtBoot(unit, alsoStop: action == "disable-now") ? "enabled" : ""
     }
     return ""
-}
-
-/// Returns the path of a program in the directories that agents search, or `nil` if it is not there.
-package func findProgram(_ name: String) -> String? {
-    let paths = name.contains("/") ? [name] : AgentInvocation.standardPath.split(separator: ":").map { "\($0)/\(name)" }
-    return paths.first(where: File.isRegular)
-}
-
-/// Runs a system program, and returns its exit status with its output and errors. Returns `nil` if it is not installed
-/// or does not finish.
-package func systemCommand(
-    _ name: String, _ arguments: [String], limit: Duration = .seconds(20), keepsEmptyLines: Bool = false
-) -> (
-    status: Int32, lines: [String]
-)? {
-    let environment = ["PATH=" + AgentInvocation.standardPath, "LC_ALL=C.UTF-8"]
-    guard let path = findProgram(name),
-        let result = runProgram(path, arguments, environment: environment, limit: limit, includesStandardError: true)
-    else { return nil }
-    let lines = String(decoding: result.text, as: UTF8.self).split(
-        omittingEmptySubsequences: !keepsEmptyLines, whereSeparator: \.isNewline)
-    return (result.status, lines.map(String.init))
 }
 
 /// `__virtual-ip ACTION`: carries out an action of `ocf:lockstep:VirtualIP` for a caller other than the daemon.

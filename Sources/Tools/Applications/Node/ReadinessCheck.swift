@@ -239,6 +239,13 @@ struct ReadinessCheck {
         guard let values = node.units[unit] else { return nil }
         guard values["LoadState"] == "loaded" else { return Lack(unitIsMissing(unit)) }
         if values["DynamicUser"] != "yes", let problem = problem(ofUser: values["User"]) { return problem }
+        // As in `/etc/app.env (ignore_errors=no)`. Outside /etc, another unit may create the file.
+        let files = (values["EnvironmentFiles"] ?? "").split(separator: " ").map(String.init)
+        for (file, mark) in zip(files, files.dropFirst())
+        where mark == "(ignore_errors=no)" && isPath(file, within: "/etc") {
+            guard !file.contains(where: "*?[".contains), isLocal(file), !fileExists(file) else { continue }
+            return Lack("\(file) does not exist", remedy: "Create it there, or add --file \(file) --copy-files")
+        }
         // As in `{ path=/usr/bin/app ; argv[]=/usr/bin/app --port 80 ; ignore_errors=no ; … }`.
         guard ["RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths"].allSatisfy({ values[$0] == nil }),
             let fields = values["ExecStart"]?.split(separator: " ; "), fields.count > 2,

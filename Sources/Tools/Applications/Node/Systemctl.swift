@@ -1,3 +1,4 @@
+internal import CommandSession
 internal import Glibc
 internal import Linux
 package import ToolSupport
@@ -7,30 +8,16 @@ func systemctl(_ words: [String]) throws(CommandFailure) {
     guard result?.status == 0 else { throw CommandFailure(.failure, result?.lines.last ?? "systemctl did not finish") }
 }
 
-/// Returns the properties of a unit that are not empty, or `nil` if systemd does not answer or rejects the name.
-func properties(_ names: String, ofUnit unit: String) -> [String: String]? {
-    properties(names, ofUnits: [unit]).map { $0.first ?? [:] }
-}
-
-private func properties(_ names: String, ofUnits units: [String]) -> [[String: String]]? {
-    guard let shown = systemCommand("systemctl", ["show", "--property=" + names, "--"] + units, keepsEmptyLines: true),
-        shown.status == 0
-    else { return nil }
-    return shown.lines.split(separator: "").map { lines in
-        let pairs = lines.map { $0.split(separator: "=", maxSplits: 1) }.filter { $0.count == 2 }
-        return Dictionary(pairs.map { (String($0[0]), String($0[1])) }) { first, _ in first }
-    }
-}
-
 /// The settings of units for one check. Starting `systemctl` for each unit would cost more than all monitors together.
 final class UnitSettings {
     static let starters = ["TriggeredBy", "RequiredBy", "WantedBy", "BoundBy", "UpheldBy"]
-    static let dependencies = ["Requires", "BindsTo", "Requisite", "Wants", "Upholds", "PartOf"]
+    static let startedDependencies = ["Requires", "BindsTo", "Wants", "Upholds"]
+    static let dependencies = startedDependencies + ["Requisite", "PartOf"]
     private static let others = [
         "Id", "LoadState", "Type", "RemainAfterExit", "PIDFile", "FragmentPath", "User", "DynamicUser",
         "ActiveState", "StateDirectory",
         "ReadWritePaths", "WorkingDirectory", "ExecStart", "Environment", "RootDirectory", "RootImage", "BindPaths",
-        "BindReadOnlyPaths",
+        "BindReadOnlyPaths", "EnvironmentFiles",
     ]
     private static let names = (starters + dependencies + others).joined(separator: ",")
 
@@ -73,19 +60,33 @@ package func disableAtBoot(_ name: String, alsoStop: Bool) throws(CommandFailure
     let template = unit.firstIndex(of: "@").map { unit[...$0] + unit[(unit.lastIndex(of: ".") ?? unit.endIndex)...] }
     let links = [unit, template.map(String.init)].compactMap { $0.map { "/etc/systemd/system/" + $0 } }
         .compactMap { path in linkTarget(path).map { (path: path, target: $0) } }
-    // The aliases for D-Bus would let any client start it.
-    let aliases = (properties("Names", ofUnit: unit)?["Names"] ?? "").split(separator: " ")
-        .filter { $0 != unit && !$0.hasPrefix("dbus-") }
-        .compactMap { alias in linkTarget("/etc/systemd/system/" + alias).map { (name: alias, target: $0) } }
+    for alias in aliases(of: unit) where linkTarget(alias.keptPath) != alias.target {
+        try? Directory.create(parentDirectory(of: alias.keptPath), mode: 0o755)
+        if linkTarget(alias.keptPath) != nil { unlink(alias.keptPath) }
+        guard symlink(alias.target, alias.keptPath) == 0 else {
+            throw CommandFailure(
+                .cannotCreate, "\(SystemCallFailure.latest("cannot keep its alias as \(alias.keptPath)"))")
+        }
+    }
     defer {
         for link in links { symlink(link.target, link.path) }
-        for alias in aliases {
-            let directory = "/usr/local/lib/systemd/system"
-            try? Directory.create(directory, mode: 0o755)
-            symlink(alias.target, "\(directory)/\(alias.name)")
-        }
         try? systemctl(["daemon-reload"])
     }
     try systemctl(["disable", "--no-reload"] + (alsoStop ? ["--now"] : []) + ["--", unit])
     return true
+}
+
+/// Reverts `disableAtBoot`.
+func enableAtBoot(_ unit: String) throws(CommandFailure) {
+    try systemctl(["enable", "--", unit])
+    for alias in aliases(of: unit) where linkTarget(alias.keptPath) == alias.target { unlink(alias.keptPath) }
+}
+
+/// Returns the aliases of an enabled unit, except those for D-Bus, which would let any client start it.
+private func aliases(of unit: String) -> [(keptPath: String, target: String)] {
+    (properties("Names", ofUnit: unit)?["Names"] ?? "").split(separator: " ")
+        .filter { $0 != unit && !$0.hasPrefix("dbus-") }
+        .compactMap { name in
+            linkTarget("/etc/systemd/system/" + name).map { ("/usr/local/lib/systemd/system/\(name)", $0) }
+        }
 }

@@ -11,6 +11,7 @@ func setConfiguredValue(_ session: Session, _ arguments: Arguments) throws {
     guard let path = arguments.word(0), let value = arguments.word(1), arguments.words.count == 2 else {
         throw CommandFailure.usage("configure set: expected OBJECT.[OPERATION.][INTERVAL.]NAME VALUE")
     }
+    guard !value.isEmpty else { throw CommandFailure.usage("configure set: the value for \(path) is empty") }
     try session.editor.edit(consequences: .show) { draft throws(CommandFailure) in try draft.set(path, to: value) }
 }
 

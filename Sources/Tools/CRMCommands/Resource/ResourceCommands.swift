@@ -156,18 +156,40 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
     if role == "Promoted" { try ExpectedOutcomes.afterWaiting(session)?.requirePromoted(arguments.words) }
 }
 
-/// Sets a meta attribute on the target resources, and removes it from their children.
+/// Sets a meta attribute on the target resources, and removes it from their children. As in crmsh, a group member that has
+/// been taken out of the cluster's hands stays so, unless the command is forced.
 private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids: [String]) throws {
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.editor.draft().resolveTargets(ids)
+    func unmanages(_ value: String) -> Bool {
+        name != "target-role" && Bool(flagText: value) == (name == "maintenance")
+    }
+    if unmanages(value), !session.options.forces, let other = try indirectStarters(of: resources, session).first {
+        throw CommandFailure(
+            .unsafe,
+            "if you stopped \(list(ids, last: "or")), the cluster would start it again, because the unit of \(other) depends on it",
+            advice: "Nothing was changed. Add --force, or first run: \(session.programName) maintenance on \(other)")
+    }
+    var kept: [String] = []
+    for id in session.options.forces ? [] : resources {
+        try session.editor.draft().requireResource(id).forEachDescendant { group in
+            guard group.name == "group" else { return }
+            kept += group.children("primitive").filter {
+                $0.values(in: "meta_attributes").contains { $0.name == name && unmanages($0.value) }
+            }.compactMap(\.id)
+        }
+    }
     // The effect of `target-role` on the targets is obvious, but managing a resource again can have any effect.
     let consequences: ImpactNotice = name == "target-role" ? .reportedIfOthersAffected(resources) : .show
     try session.editor.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
         for id in resources {
             try draft.setValue(name, value, in: "meta_attributes", ofResource: id)
-            let inner = try draft.requireResource(id)
-            try draft.removeMetaFromChildren(inner, name)
+            try draft.removeMetaFromChildren(try draft.requireResource(id), name, except: kept)
         }
+    }
+    for id in kept where !unmanages(value) && !resources.contains(id) {
+        session.console.warning(
+            "\(id) is still unmanaged, because it has its own \(name) attribute. Repeat the command for \(id)")
     }
 }
 

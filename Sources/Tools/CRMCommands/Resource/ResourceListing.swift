@@ -110,6 +110,10 @@ func valueCommand(_ name: String, _ setName: String, _ what: String) -> Command 
                     ? draft.requireResource(id).values(in: setName) : draft.sharedValues(of: id, in: setName)
             },
             set: { draft, id, name, value throws(CommandFailure) in
+                guard value != "" else {
+                    throw CommandFailure.usage(
+                        "the value for \(name) is empty", advice: "To remove it, use \"delete \(name)\".")
+                }
                 if isParameter { return try draft.setValue(name, value, in: setName, ofResource: id) }
                 try ResourceValue(name: name, setName: setName).change(to: value, of: id, forces: false, &draft)
             })
@@ -198,10 +202,12 @@ extension ConfigurationDraft {
     }
 
     /// Removes the meta attribute `name` from every resource inside `element`.
-    mutating func removeMetaFromChildren(_ element: XMLElement, _ name: String) throws(CommandFailure) {
-        for child in element.children where isResource(child) {
+    mutating func removeMetaFromChildren(_ element: XMLElement, _ name: String, except kept: [String] = [])
+        throws(CommandFailure)
+    {
+        for child in element.children where isResource(child) && !kept.contains(child.id ?? "") {
             try setValue(name, nil, in: "meta_attributes", ofResource: child.id ?? "")
-            try removeMetaFromChildren(child, name)
+            try removeMetaFromChildren(child, name, except: kept)
         }
     }
 }

@@ -25,6 +25,7 @@ let runUnmanagedCommand = Command(
         Puts the resource into maintenance mode, runs COMMAND on this node, probes the resource, and ends maintenance
         mode, even if COMMAND fails. If the resource is then stopped, the cluster starts it without counting a failure.
         The exit status is that of COMMAND. A resource that is already in maintenance mode stays in it.
+        Protected units that require the resource's unit are treated in the same way.
           resource run-unmanaged db apt-get install mariadb-server
         """,
     words: [.resource, .anything], run: runUnmanaged
@@ -111,7 +112,7 @@ private struct TemporaryMaintenance {
         func setting(of part: XMLElement) -> String? {
             part.values(in: "meta_attributes").first { $0.name == "maintenance" }?.value
         }
-        for target in draft.resolveTargets([id]) {
+        for target in draft.resolveTargets([id] + (try indirectStarters(of: draft.resolveTargets([id]), session))) {
             let resource = try draft.requireResource(target)
             guard setting(of: resource).flatMap({ Bool(flagText: $0) }) != true else {
                 session.console.warning("\(target) is already in maintenance mode, and this command will not end that")

@@ -1,4 +1,6 @@
+internal import Applications
 internal import Basics
+internal import CIBReading
 internal import CRMSyntax
 internal import CommandSession
 internal import Scheduler
@@ -58,4 +60,10 @@ private func whyUnmanaged(
         "To set up fencing, run: \(session.programName) fencing setup. If the cluster has no shared data, "
             + "you can instead run: \(session.programName) configure property stonith-enabled=false"
     )
+}
+
+/// Returns the applications through which the cluster would still start some resources that it does not manage.
+func indirectStarters(of ids: [String], _ session: Session) throws(CommandFailure) -> [String] {
+    guard hasServiceManager(session), try session.connection().isLive else { return [] }
+    return ApplicationCatalog(ConfigurationReader(try session.editor.draft().configuration)).starters(of: ids)
 }

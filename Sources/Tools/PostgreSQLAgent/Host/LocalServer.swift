@@ -139,6 +139,13 @@ struct LocalServer {
             }
     }
 
+    /// Whether a login like the agent's is waiting for a lock. Another would only take up one more connection.
+    var hasWaitingLogin: Bool {
+        processes.map(\.activity).contains {
+            $0.starts(with: [settings.user[...], "postgres"]) && $0.suffix(2) == ["startup", "waiting"]
+        }
+    }
+
     /// The positions that commits are waiting for a standby to confirm.
     var waitingCommits: [WALPosition] {
         processes.map(\.activity).filter { $0.suffix(3).starts(with: ["waiting", "for"]) }

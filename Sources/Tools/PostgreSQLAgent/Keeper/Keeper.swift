@@ -28,6 +28,8 @@ final class Keeper {
     private var refusal: String?
     /// What is wrong with the configuration, which only the next start or failover would show.
     private var mistake: String?
+    /// A risk that the administrator may have accepted, so that it must not hide any other problem.
+    private var risk: String?
     private var nextInspection = Instant.now() + .seconds(2)
     private var hasSeenCrash = false
     /// When to connect although a catalog seems to be locked. The waiting session may be an administrator's.
@@ -68,7 +70,7 @@ final class Keeper {
         do {
             guard let found = try look(state, data) else { return }
             condition = found
-            condition.details.text = mistake ?? condition.details.text
+            condition.details.text = mistake ?? condition.details.text ?? risk
             if let refusal {
                 condition.details.text = refusal
                 if condition.report.state != .primary, !node.server.isCatalogLocked(refusal: refusal) {
@@ -121,12 +123,14 @@ final class Keeper {
         }
         if !isRunning {
             connection = nil
-        } else if connection == nil, !node.server.isCatalogLocked() || nextAttempt <= .now() {
+        } else if connection == nil,
+            !node.server.isCatalogLocked() || nextAttempt <= .now() && !node.server.hasWaitingLogin
+        {
             connection = connect()
             if connection == nil { nextAttempt = .now() + .seconds(30) }
         }
         guard let connection else {
-            (primary, mistake) = (nil, nil)
+            (primary, mistake, risk) = (nil, nil, nil)
             if isRunning, !node.directory.isStandby {
                 // A primary is recovering from the crash of one of its processes, or was started by hand.
                 let timeline = state.facts.reports[state.facts.node]?.timeline
@@ -176,10 +180,11 @@ final class Keeper {
 
     /// A running server and an open connection hide mistakes until the next restart, which would then be an outage.
     private func inspectConfiguration(_ connection: SQLConnection) {
-        _ = connect()
+        if !node.server.hasWaitingLogin { _ = connect() }
         mistake =
             (try? node.server.configured("port")) == nil
-            ? "its configuration has an error, so it would not start again, and commits would wait if a node failed"
+            ? "its configuration has an error, so it would not start again"
+                + (node.policy.mode == .asynchronous ? "" : ", and commits would wait if a node failed")
             : nil
         // A rule that has a type despite its error is only ineffective.
         if let line = try? connection.query(
@@ -192,8 +197,9 @@ final class Keeper {
         let unsafe = try? connection.query(
             "SELECT quote_ident(subname) FROM pg_subscription WHERE subenabled AND NOT pg_is_in_recovery() "
                 + "AND lower(subsynccommit) NOT IN ('on', 'true', 'remote_apply')")
-        if mistake == nil, node.policy.mode != .asynchronous, let name = unsafe?.first?[0] {
-            mistake =
+        risk = nil
+        if node.policy.mode != .asynchronous, let name = unsafe?.first?[0] {
+            risk =
                 "a failover could lose rows that it has subscribed to. Run: ALTER SUBSCRIPTION \(name) SET (synchronous_commit = on)"
         }
     }

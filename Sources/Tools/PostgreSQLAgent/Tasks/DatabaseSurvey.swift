@@ -94,7 +94,6 @@ package struct DatabaseSurvey {
                 "a standby needs \(directory.wal.path)/\(Timelines.fileName(of: control.timeline)). Get it back from the archive"
             )
         }
-        if let unit { try examineDependents(of: unit) }
         let connection = isRunning ? try examineRunning(server) : nil
         needs = try DatabaseNeeds(server, connection)
         // A change that is waiting in the files takes effect at the restart.
@@ -112,31 +111,6 @@ package struct DatabaseSurvey {
             )
         }
         warnings = warnings.uniqued
-    }
-
-    /// The cluster runs the server without its unit, which stays stopped.
-    private mutating func examineDependents(of unit: String) throws {
-        func related(_ properties: String) -> [String] {
-            let result = try? Subprocess("/bin/systemctl", ["show", "--value", "-p", properties, "--", unit]).capture(
-                timeout: .seconds(20), limit: 1 << 20)
-            return String(decoding: result?.output ?? [], as: UTF8.self).split(whereSeparator: \.isWhitespace).map(
-                String.init
-            )
-            .filter { $0 != "postgresql.service" && ($0.hasSuffix(".service") || $0.hasSuffix(".timer")) }
-        }
-        if let other = related("RequiredBy,BoundBy").first(where: {
-            runShellLine("systemctl --quiet is-active \"$1\"", $0)
-        }) {
-            throw databaseFailure(
-                "\(other) requires \(unit), which stays stopped under the cluster, so it would stop too. Remove that dependency first"
-            )
-        }
-        warnings += related("WantedBy").map {
-            "\($0) starts \(unit) outside the cluster. Remove that dependency on every node"
-        }
-        warnings += related("Wants").map {
-            "\($0) will no longer start at boot, because \(unit) stays stopped. Replace it with a job that does not depend on that"
-        }
     }
 
     /// The setup would replace that configuration, and take its port.

@@ -16,8 +16,10 @@ package enum DatabaseTask: String {
     case survey
     /// Looks for the `DatabaseNeeds` in the argument.
     case check
-    /// Fails if PostgreSQL rejects its configuration files.
+    /// The answer has a `problem` if PostgreSQL rejects its configuration files.
     case parse
+    /// Fails if the setup would stop another unit. The answer has `warnings` about the units that it affects otherwise.
+    case dependents
     /// Creates a database, without starting it.
     case create
     /// Saves the configuration, and keeps systemd from starting the database or the unit in the argument at boot.
@@ -76,7 +78,14 @@ package enum DatabaseTask: String {
             let problems = try DatabaseNeeds(try JSON(parsing: argument.utf8)).problems(in: server.directory)
             return JSON.object(["problems": JSON(strings: problems)]).text
         case .undo: try undo(server, to: DatabaseSurvey(try JSON(parsing: argument.utf8)), systemd)
-        case .parse: _ = try server.configured("port")
+        case .parse:
+            do { _ = try server.configured("port") } catch {
+                return JSON.object(["problem": .string(reason(for: error))]).text
+            }
+        case .dependents:
+            let debian = server.settings.debianInstance.map { "postgresql@\($0.release)-\($0.name).service" }
+            guard hasServiceManager(session), let unit = server.controllingUnit ?? debian else { break }
+            return JSON.object(["warnings": JSON(strings: try examineDependents(of: unit))]).text
         case .create: try create(server)
         case .prepare:
             try prepare(server, nodeCount: Int(argument) ?? 2, session)
@@ -101,6 +110,29 @@ package enum DatabaseTask: String {
         case .release: try release(server, systemd)
         }
         return "{}"
+    }
+
+    /// The cluster runs the server without its unit, which stays stopped.
+    private static func examineDependents(of unit: String) throws -> [String] {
+        guard let values = properties("RequiredBy,BoundBy,WantedBy,Wants", ofUnit: unit) else {
+            throw databaseFailure("cannot tell which units depend on \(unit). To see why, run: systemctl show \(unit)")
+        }
+        func related(_ names: String...) -> [String] {
+            names.flatMap { values[$0]?.split(separator: " ") ?? [] }.map(String.init)
+                .filter { $0 != "postgresql.service" && ($0.hasSuffix(".service") || $0.hasSuffix(".timer")) }
+        }
+        for other in related("RequiredBy", "BoundBy")
+        where properties("ActiveState", ofUnit: other)?["ActiveState"] == "active" {
+            throw databaseFailure(
+                "\(other) requires \(unit), which stays stopped under the cluster, so it would stop too. Remove that dependency first"
+            )
+        }
+        return related("RequiredBy", "BoundBy", "WantedBy").map {
+            "\($0) starts \(unit) outside the cluster. Remove that dependency on every node"
+        }
+            + related("Wants").map {
+                "\($0) will no longer start at boot, because \(unit) stays stopped. Replace it with a job that does not depend on that"
+            }
     }
 
     private static func create(_ server: LocalServer) throws {

@@ -157,6 +157,13 @@ private func waitForDaemonExit(_ session: Session) throws(CommandFailure) {
         progress.show(try? session.connection().activity())
         session.facilities.pause(.milliseconds(100))
     }
+    // Until systemd has noticed the exit, a request to start the daemon would do nothing.
+    for _ in 0..<50 where hasServiceManager(session) {
+        guard
+            ["active", "deactivating"].contains(properties("ActiveState", ofUnit: "lockstepd.service")?["ActiveState"])
+        else { break }
+        session.facilities.pause(.milliseconds(100))
+    }
     session.console.progress("")
 }
 

@@ -98,13 +98,13 @@ private func requireValidFiles(on nodes: [String], _ database: DatabaseOverview,
     throws(CommandFailure)
 {
     for node in nodes {
-        do { try DatabaseTask.parse.run(on: node, database.parameters, nil, session) } catch {
-            // A user who is restricted by ACLs cannot run tasks.
-            if error.code == .insufficientPrivileges { return }
-            throw CommandFailure(
-                .configuration, error.message,
-                advice: "Nothing was changed. Correct the configuration of PostgreSQL first.")
-        }
+        // A node that cannot tell, or a user whom ACLs keep from running tasks, is no reason to refuse.
+        guard
+            let problem = (try? DatabaseTask.parse.run(on: node, database.parameters, nil, session))?["problem"]?.string
+        else { continue }
+        throw CommandFailure(
+            .configuration, "\(node): \(problem)",
+            advice: "Nothing was changed. Correct the configuration of PostgreSQL first.")
     }
 }
 
@@ -136,7 +136,8 @@ private func switchOver(
             advice: "Nothing was changed. To follow the standbys, run: \(session.programName) postgresql status")
     }
     try requireNoPreference(against: node, database, session)
-    try requireValidFiles(on: [node, primary], database, session)
+    // A failing disk on the primary is a good reason to switch over.
+    try requireValidFiles(on: session.options.forces ? [node] : [node, primary], database, session)
     try accept(database.advice.consequences(ofSwitchingTo: node).filter { !accepted.contains($0) }, session)
     session.facilities.interruptions.hold()
     defer { session.facilities.interruptions.release() }

@@ -25,6 +25,7 @@ package struct DatabaseSetup: SetupProcedure {
     private let adoption: Adoption
     private let statements: [ConfigurationStatement]
     private let draft: ConfigurationDraft
+    private var unitWarnings: [String] = []
     private var own: DatabaseSurvey { adoption.own }
     private var others: [(node: String, survey: DatabaseSurvey)] { adoption.others }
     private var addresses: [String] { statements.map(\.element).filter { $0["type"] == "VirtualIP" }.compactMap(\.id) }
@@ -54,6 +55,10 @@ package struct DatabaseSetup: SetupProcedure {
                 try DatabaseTask.survey.run(on: source, parameters, String(activity.members.count), session))
             let others = try activity.members.filter { $0 != activity.node }.map { (node) throws(CommandFailure) in
                 (node, DatabaseSurvey(try DatabaseTask.survey.run(on: node, parameters, nil, session)))
+            }
+            for node in activity.members {
+                let answer = try DatabaseTask.dependents.run(on: node, parameters, nil, session)
+                unitWarnings += answer["warnings"]?.array?.compactMap(\.string) ?? []
             }
             adoption = Adoption(settings: settings, source: source, own: own, others: others)
             statements = try request.statements(parameters, requiredFiles: adoption.requiredFiles)
@@ -108,7 +113,7 @@ package struct DatabaseSetup: SetupProcedure {
     // MARK: - The plan
 
     package func plan() -> SetupPlan {
-        for warning in own.warnings { session.console.warning(warning) }
+        for warning in own.warnings + unitWarnings.uniqued { session.console.warning(warning) }
         if settings.policy.mode == .asynchronous {
             session.console.warning("in asynchronous mode, a failover can lose acknowledged commits")
         }

@@ -65,15 +65,17 @@ struct ProtectPlanner {
             try addDependencies(survey)
             survey = try examine()
         }
-        try refuse(
-            survey.problems(copyingFrom: awaitsFiles ? activity.node : nil, isForced: session.options.forces))
+        let source = awaitsFiles ? activity.node : nil
+        try refuse(survey.problems(copyingFrom: source, isForced: session.options.forces))
         let holders = survey.inspection.nodes(.storedData, id)
         let known = try survey.place ?? lastNode() ?? (holders.count == 1 ? holders.first : nil)
         let home = known ?? activity.node
         while let places = survey.data(.localData), [.undecided, .shared].contains(application.dataPolicy) {
             application.dataPolicy = try DataDecision(application: application, places: places, home: home).ask(
                 on: session.console)
-            if application.dataPolicy == .shared { survey = try examine() }
+            guard application.dataPolicy == .shared else { continue }
+            survey = try examine()
+            try refuse(survey.problems(copyingFrom: source, isForced: session.options.forces))
         }
         if application.dataPolicy == .local {
             if application.isOnAllNodes { throw CommandFailure.usage("protect: --data local rules out --all-nodes") }
@@ -85,7 +87,7 @@ struct ProtectPlanner {
                 try refuse([
                     "\(id) has data on \(list(holders, last: "and")), but is not running there. "
                         + "First \(survey.running.isEmpty ? "start it on" : "move it to") the node whose data it should keep"
-                        + (survey.running.isEmpty ? "" : ", or delete the data on the other nodes")
+                        + (survey.running.isEmpty ? "" : ", or move the data on the other nodes aside")
                 ])
             }
             application.home = application.home ?? home
