@@ -31,9 +31,16 @@ struct FailureConfirmation: Sendable {
     private var wait: Wait?
 
     /// Records an event. One without outside activity cancels the evidence of earlier ones, and ends any wait.
+    ///
+    /// The end of a package upgrade is such an event. The upgrade may have had nothing to do with the stop, which therefore
+    /// keeps the time that it would have had without it.
     mutating func noteEvent(_ activity: OutsideActivity?, at now: Instant) {
-        event = activity.map { ($0, now) }
-        if activity == nil { wait?.activity = nil }
+        if let activity { return event = (activity, now) }
+        event = event.flatMap { $0.activity == .packageUpgrade ? (.orderlyStop, $0.at) : nil }
+        guard let current = wait else { return }
+        let hasTimeLeft =
+            current.activity == .packageUpgrade && now - current.began < OutsideActivity.orderlyStop.patience
+        wait?.activity = hasTimeLeft ? .orderlyStop : nil
     }
 
     /// Evaluates a failed run of a monitor that had been succeeding.

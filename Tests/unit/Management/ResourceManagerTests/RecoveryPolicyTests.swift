@@ -78,6 +78,17 @@ extension TestCluster {
         #expect(cluster.webFailCount == "1" && cluster.runs("web"))
     }
 
+    @Test(arguments: [2, 20]) func endOfAPackageUpgradeLeavesTheTimeOfAnOrdinaryStop(seconds: Int) throws {
+        let cluster = try pairWithWeb()
+        cluster.crashWeb(during: .packageUpgrade)
+        cluster.run(.seconds(seconds))
+        cluster.crashWeb()
+        cluster.run(.seconds(1))
+        #expect(cluster.webFailCount == (seconds < 10 ? nil : "1"))
+        cluster.run(.seconds(8))
+        #expect(cluster.webFailCount == "1")
+    }
+
     @Test func unknownAgentIsNotMonitoredDuringARestartIfARuleCouldActOnItsAttributes() throws {
         let cluster = try pairWithWeb()
         let rule = "<rule id='r' score='-INFINITY'><expression id='e' attribute='up' operation='eq' value='0'/></rule>"
