@@ -95,6 +95,17 @@ struct ChangeEffects {
         func isProtected(_ name: String) -> Bool { name == "terminate" || provided.contains(name) }
         let present = before.nodeAttributes(status: old.status, where: isProtected)
         let wanted = after.nodeAttributes(status: new.status, where: isProtected)
+        // The scheduler would fence a member that it takes for a remote node without a connection.
+        for node in new.section(.nodes)?.children ?? [] {
+            let former = old.section(.nodes)?.children.first { $0.id == node.id }
+            let state = old.status.children.first { $0.id == node.id }
+            let type = former?["type"] ?? (state?["remote_node"] == "true" ? "remote" : "member")
+            if node != former, state != nil, node["type"] ?? "member" != type,
+                level(of: [("status", nil), ("node_state", node.id)]) < .write
+            {
+                throw refusal("change the type of a node, which requires write access to its node_state")
+            }
+        }
         let nodes = Set((new.status.children + (new.section(.nodes)?.children ?? [])).compactMap(\.id))
         for key in Set(present.keys).union(wanted.keys).sorted() where present[key] != wanted[key] {
             // A node that is removed takes its attributes with it.

@@ -98,6 +98,19 @@ import XMLTree
         #expect(RootPower.warnings(from: old.root, to: new.root).count == 1)
     }
 
+    @Test(arguments: ["//nodes", "//nodes | //status"]) func typeOfANodeRequiresTheRightToFenceIt(writable: String)
+        throws
+    {
+        var cib = try document(writable: writable)
+        let status = try XMLElement(parsing: "<status><node_state id='1' uname='n1'/></status>")
+        try cib.apply(CIBChange([.replace(status, in: .section(.status), allowsCreation: false)], origin: origin))
+        let edit = CIBOperation.modify(try XMLElement(parsing: "<node id='1' type='remote'/>"), in: .section(.nodes))
+        let change = CIBChange([edit], isFromClient: true, subject: ACLSubject(user: "alice"), origin: origin)
+        var failure: CIBFailure?
+        do { try cib.apply(change) } catch { failure = error }
+        #expect(failure?.code == (writable == "//nodes" ? .forbidden : nil))
+    }
+
     @Test func changingASharedValueRequiresWriteAccessWhereItIsUsed() throws {
         let edit = "<nvpair id='port' value='2'/>"
         #expect(try apply(edit, writable: "//nodes")?.description.contains("id-ref") == true)
