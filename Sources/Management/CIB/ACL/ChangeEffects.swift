@@ -32,6 +32,7 @@ struct ChangeEffects {
         if old.configuration != new.configuration {
             try checkPrivilegedSettings(before, after)
             try checkRootPowers(before, after)
+            try checkNodeTypes()
             try checkReferences(in: old.root, access, remaining: references(in: new.root), before, after)
         }
         try checkNodeAttributes(before, after, isFromClient: isFromClient)
@@ -86,7 +87,19 @@ struct ChangeEffects {
         }
     }
 
-    // MARK: - Node attributes
+    // MARK: - Nodes
+
+    /// The scheduler would fence a member that it takes for a remote node without a connection.
+    private func checkNodeTypes() throws(CIBFailure) {
+        func nonMembers(in cib: CIBDocument) -> Set<String?> {
+            Set((cib.section(.nodes)?.children ?? []).filter { $0["type"] ?? "member" != "member" }.map(\.id))
+        }
+        let changed = nonMembers(in: new).subtracting(nonMembers(in: old))
+        for state in old.status.children where changed.contains(state.id) && state["remote_node"] != "true" {
+            guard level(of: [("status", nil), ("node_state", state.id)]) < .write else { continue }
+            throw refusal("change the type of a cluster node, which requires write access to its node_state")
+        }
+    }
 
     private func checkNodeAttributes(
         _ before: PossibleValues, _ after: PossibleValues, isFromClient: Bool
@@ -95,17 +108,6 @@ struct ChangeEffects {
         func isProtected(_ name: String) -> Bool { name == "terminate" || provided.contains(name) }
         let present = before.nodeAttributes(status: old.status, where: isProtected)
         let wanted = after.nodeAttributes(status: new.status, where: isProtected)
-        // The scheduler would fence a member that it takes for a remote node without a connection.
-        for node in new.section(.nodes)?.children ?? [] {
-            let former = old.section(.nodes)?.children.first { $0.id == node.id }
-            let state = old.status.children.first { $0.id == node.id }
-            let type = former?["type"] ?? (state?["remote_node"] == "true" ? "remote" : "member")
-            if node != former, state != nil, node["type"] ?? "member" != type,
-                level(of: [("status", nil), ("node_state", node.id)]) < .write
-            {
-                throw refusal("change the type of a node, which requires write access to its node_state")
-            }
-        }
         let nodes = Set((new.status.children + (new.section(.nodes)?.children ?? [])).compactMap(\.id))
         for key in Set(present.keys).union(wanted.keys).sorted() where present[key] != wanted[key] {
             // A node that is removed takes its attributes with it.
