@@ -512,18 +512,32 @@ def test_objects_and_settings_of_users_do_not_disturb_the_agent(new_cluster):
     assert not cluster.sql("n2", "select name from pg_file_settings where name = 'recovery_target_name'")
 
 
+def expect_logins_not_to_pile_up(cluster, node):
+    waiting = []
+    for _ in range(2):
+        time.sleep(70)
+        waiting.append(int(cluster.sh(node, "pgrep -cf '[s]tartup waiting'").stdout))
+    assert waiting[0] == waiting[1], "the agent's logins use up the connections"
+
+
 @pytest.mark.long
 def test_lock_in_another_database_is_no_failure(new_cluster):
     cluster = new_cluster()
     cluster.set_up()
     before = cluster.write()
     cluster.sh("n1", "psql -c 'lock pg_class; select pg_sleep(300)' </dev/null >/dev/null 2>&1 &", user="postgres")
-    waiting = []
-    for _ in range(2):
-        time.sleep(70)
-        waiting.append(int(cluster.sh("n1", "pgrep -cf '[s]tartup waiting'").stdout))
-    assert waiting[0] == waiting[1], "the agent's logins use up the connections"
+    expect_logins_not_to_pile_up(cluster, "n1")
     assert cluster.write(limit=30).server == before.server
+
+
+@pytest.mark.long
+def test_lock_on_a_shared_catalog_does_not_use_up_a_standbys_connections(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    # The primary's monitor would end the lock with a restart.
+    cluster.crm("--wait node maintenance n1")
+    cluster.sh("n1", "psql -c 'lock pg_db_role_setting; select pg_switch_wal(), pg_sleep(300)' </dev/null >/dev/null 2>&1 &", user="postgres")
+    expect_logins_not_to_pile_up(cluster, "n2")
 
 
 def test_setup_does_not_take_the_configuration_of_a_database_in_another_directory(new_cluster):

@@ -231,6 +231,14 @@ def test_aliases_queues_private_directories_links_and_targets(pair):
     n2.sh("systemctl is-active stored; test ! -L /usr/local/lib/systemd/system/stored.service")
 
 
+def test_unit_whose_alias_cannot_be_moved_is_still_disabled(pair):
+    n1, n2 = pair.hosts
+    add_service(pair, "store", "[Install]", "Alias=stored.service")
+    n2.sh("systemctl enable store; mkdir -p /usr/local/lib/systemd; mount -t tmpfs -o ro none /usr/local/lib/systemd")
+    n1.sh("systemctl start store; crm protect store --data disposable")
+    assert n2.sh("find /etc/systemd/system -type l -name 'store*'") == "/etc/systemd/system/stored.service\n"
+
+
 def test_files_that_a_copy_would_spoil_or_a_node_lacks(pair):
     n1, n2 = pair.hosts
     add_service(pair, "app", "EnvironmentFile=-/etc/optional.env", "EnvironmentFile=/etc/app.env", "[Install]", "WantedBy=default.target")

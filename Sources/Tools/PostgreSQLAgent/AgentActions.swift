@@ -145,9 +145,13 @@ private struct AgentActions {
 
     /// A lock in the database postgres does not concern the clients of the others.
     private func connectDespiteLocks() throws -> SQLConnection {
-        func bypass() -> SQLConnection? { server.isCatalogLocked() ? try? server.connect(database: "template1") : nil }
-        // Each login that waits for the lock would take up a connection until then.
+        func bypass() -> SQLConnection? {
+            guard server.isCatalogLocked(), !server.hasWaitingLogin(to: "template1") else { return nil }
+            return try? server.connect(database: "template1")
+        }
         if let other = bypass() { return other }
+        // A lock is no failure of a standby, so nothing would end the logins that pile up behind it.
+        if node.directory.isStandby, server.hasWaitingLogin() { throw databaseFailure("a catalog is locked") }
         do { return try server.connect(timeout: timeout * 2 / 3) } catch {
             guard let other = bypass() else { throw error }
             return other

@@ -72,7 +72,8 @@ struct DatabaseNode {
     }
 
     /// Returns the cluster's state if the data directory holds someone else's database, as on a node that has just joined.
-    /// The agent must neither stop nor change that.
+    /// The agent must neither stop nor change that. If the state cannot be read, the database counts as the cluster's: a stop
+    /// that left it running could make a second primary.
     func stateIfDatabaseIsForeign() -> DatabaseState? {
         guard keeper.phase == nil, case let data = directory.data, data.label == nil, let system = data.system,
             !keeper.isRebuildRequested || server.postmaster != nil, directory.hasUserData,

@@ -206,7 +206,8 @@ final class Inspection {
         if let covered {
             obstacles.append(
                 "\(application.id) opened \(covered) before its file system was mounted, so it is writing to the disk below. "
-                    + "Stop \(application.id), unmount the file system, and move the data from below into it")
+                    + "Stop \(application.id), unmount the file system, move the data aside, mount it again, and move the data in"
+            )
         }
         return found + obstacles.map { NodeFinding(subject: application.id, kind: .obstacle, detail: printable($0)) }
     }

@@ -147,17 +147,17 @@ package func isSystemUnit(_ unit: String) -> Bool {
 
 extension ApplicationCatalog {
     /// Returns the other applications whose recovery would make systemd start a unit among some resources. It asks the
-    /// systemd of this node, and only if an application depends on one of them.
+    /// systemd of this node, and only if an application depends on one of them. If systemd does not answer, that
+    /// application counts.
     package func starters(of ids: [String]) -> [String] {
         let (named, units) = (Set(ids.flatMap(primitives(in:)).map(\.id)), UnitSettings())
         var required: [String: [String]] = [:]
         for application in applications
         where !named.contains(application.id) && ids.contains(where: { isDependent(application.id, on: $0) }) {
-            guard let name = application.workload.unit, let unit = try? UnitInspection(name, units),
-                let found = try? unit.requirements(
-                    units, through: UnitSettings.startedDependencies, isManaged: { resource(ofUnit: $0) != nil })
-            else { continue }
-            required[application.id] = found.managed.compactMap(resource(ofUnit:))
+            guard let name = application.workload.unit else { continue }
+            let found = try? UnitInspection(name, units).requirements(
+                units, through: UnitSettings.startedDependencies, isManaged: { resource(ofUnit: $0) != nil })
+            required[application.id] = found?.managed.compactMap(resource(ofUnit:)) ?? Array(named)
         }
         var reached = named
         while let next = required.first(where: { !reached.contains($0.key) && !reached.isDisjoint(with: $0.value) }) {

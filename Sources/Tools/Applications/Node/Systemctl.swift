@@ -58,15 +58,13 @@ package func disableAtBoot(_ name: String, alsoStop: Bool) throws(CommandFailure
         let unit = properties("Id", ofUnit: name)?["Id"]
     else { return false }
     let template = unit.firstIndex(of: "@").map { unit[...$0] + unit[(unit.lastIndex(of: ".") ?? unit.endIndex)...] }
-    let links = [unit, template.map(String.init)].compactMap { $0.map { "/etc/systemd/system/" + $0 } }
+    var links = [unit, template.map(String.init)].compactMap { $0.map { "/etc/systemd/system/" + $0 } }
         .compactMap { path in linkTarget(path).map { (path: path, target: $0) } }
     for alias in aliases(of: unit) where linkTarget(alias.keptPath) != alias.target {
         try? Directory.create(parentDirectory(of: alias.keptPath), mode: 0o755)
         if linkTarget(alias.keptPath) != nil { unlink(alias.keptPath) }
-        guard symlink(alias.target, alias.keptPath) == 0 else {
-            throw CommandFailure(
-                .cannotCreate, "\(SystemCallFailure.latest("cannot keep its alias as \(alias.keptPath)"))")
-        }
+        // With a read-only /usr/local, the unit still looks enabled, but nothing starts it at boot.
+        if symlink(alias.target, alias.keptPath) != 0 { links.append((alias.path, alias.target)) }
     }
     defer {
         for link in links { symlink(link.target, link.path) }
@@ -83,10 +81,11 @@ func enableAtBoot(_ unit: String) throws(CommandFailure) {
 }
 
 /// Returns the aliases of an enabled unit, except those for D-Bus, which would let any client start it.
-private func aliases(of unit: String) -> [(keptPath: String, target: String)] {
+private func aliases(of unit: String) -> [(path: String, keptPath: String, target: String)] {
     (properties("Names", ofUnit: unit)?["Names"] ?? "").split(separator: " ")
         .filter { $0 != unit && !$0.hasPrefix("dbus-") }
         .compactMap { name in
-            linkTarget("/etc/systemd/system/" + name).map { ("/usr/local/lib/systemd/system/\(name)", $0) }
+            let path = "/etc/systemd/system/" + name
+            return linkTarget(path).map { (path, "/usr/local/lib/systemd/system/\(name)", $0) }
         }
 }

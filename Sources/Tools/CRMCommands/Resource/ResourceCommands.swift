@@ -63,11 +63,11 @@ package let resourceLevel = CommandLevel(
             try clearHistory(.refresh, $0, $1.words)
         },
         Command("manage", "Let the cluster manage resources again", usage: ["RESOURCE …"], words: [.resource]) {
-            try setMeta("is-managed", "true", $0, $1.words)
+            try setManagement("is-managed", "true", $0, $1.words)
         },
         Command("unmanage", "Stop managing resources without stopping them", usage: ["RESOURCE …"], words: [.resource])
         {
-            try setMeta("is-managed", "false", $0, $1.words)
+            try setManagement("is-managed", "false", $0, $1.words)
         },
         Command(
             "maintenance", "Turn maintenance mode on or off for a resource", usage: ["RESOURCE [on|off]"],
@@ -156,14 +156,28 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
     if role == "Promoted" { try ExpectedOutcomes.afterWaiting(session)?.requirePromoted(arguments.words) }
 }
 
-/// Sets a meta attribute on the target resources, and removes it from their children. As in crmsh, a group member that has
-/// been taken out of the cluster's hands stays so, unless the command is forced.
-private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids: [String]) throws {
+/// Sets a meta attribute on the target resources, and removes it from their children, except for those in `kept`.
+private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids: [String], except kept: [String] = [])
+    throws
+{
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.editor.draft().resolveTargets(ids)
-    func unmanages(_ value: String) -> Bool {
-        name != "target-role" && Bool(flagText: value) == (name == "maintenance")
+    // The effect of `target-role` on the targets is obvious, but managing a resource again can have any effect.
+    let consequences: ImpactNotice = name == "target-role" ? .reportedIfOthersAffected(resources) : .show
+    try session.editor.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
+        for id in resources {
+            try draft.setValue(name, value, in: "meta_attributes", ofResource: id)
+            try draft.removeMetaFromChildren(try draft.requireResource(id), name, except: kept)
+        }
     }
+}
+
+/// Sets `maintenance` or `is-managed`. As in crmsh, a group member that has been taken out of the cluster's hands stays so,
+/// unless the command is forced.
+private func setManagement(_ name: String, _ value: String, _ session: Session, _ ids: [String]) throws {
+    guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
+    let resources = try session.editor.draft().resolveTargets(ids)
+    func unmanages(_ value: String) -> Bool { Bool(flagText: value) == (name == "maintenance") }
     if unmanages(value), !session.options.forces, let other = try indirectStarters(of: resources, session).first {
         throw CommandFailure(
             .unsafe,
@@ -179,14 +193,7 @@ private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids:
             }.compactMap(\.id)
         }
     }
-    // The effect of `target-role` on the targets is obvious, but managing a resource again can have any effect.
-    let consequences: ImpactNotice = name == "target-role" ? .reportedIfOthersAffected(resources) : .show
-    try session.editor.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
-        for id in resources {
-            try draft.setValue(name, value, in: "meta_attributes", ofResource: id)
-            try draft.removeMetaFromChildren(try draft.requireResource(id), name, except: kept)
-        }
-    }
+    try setMeta(name, value, session, ids, except: kept)
     for id in kept where !unmanages(value) && !resources.contains(id) {
         session.console.warning(
             "\(id) is still unmanaged, because it has its own \(name) attribute. Repeat the command for \(id)")
@@ -207,7 +214,7 @@ private func setMaintenance(_ session: Session, _ arguments: Arguments) throws {
     guard let isOn = Bool(flagText: word) else {
         throw CommandFailure.usage("resource maintenance: invalid value \"\(word)\", expected on or off")
     }
-    try setMeta("maintenance", isOn ? "true" : "false", session, [arguments.words[0]])
+    try setManagement("maintenance", isOn ? "true" : "false", session, [arguments.words[0]])
 }
 
 private func restartResources(_ session: Session, _ arguments: Arguments) throws {

@@ -133,16 +133,17 @@ struct LocalServer {
     ///
     /// - Parameter refusal: Why the last attempt to connect has failed.
     func isCatalogLocked(refusal: String? = nil) -> Bool {
-        refusal?.contains("lock timeout") == true
-            || processes.map(\.activity).contains {
-                $0.starts(with: [settings.user[...], "postgres"]) && $0.last == "waiting"
-            }
+        refusal?.contains("lock timeout") == true || !waitingSessions(in: "postgres").isEmpty
     }
 
-    /// Whether a login like the agent's is waiting for a lock. Another would only take up one more connection.
-    var hasWaitingLogin: Bool {
-        processes.map(\.activity).contains {
-            $0.starts(with: [settings.user[...], "postgres"]) && $0.suffix(2) == ["startup", "waiting"]
+    /// Returns whether a login like the agent's is waiting for a lock. Another would only take up one more connection.
+    func hasWaitingLogin(to database: String = "postgres") -> Bool {
+        waitingSessions(in: database).contains { $0.dropLast().last == "startup" }
+    }
+
+    private func waitingSessions(in database: String) -> [[Substring]] {
+        processes.map(\.activity).filter {
+            $0.starts(with: [settings.user[...], database[...]]) && $0.last == "waiting"
         }
     }
 

@@ -124,7 +124,7 @@ final class Keeper {
         if !isRunning {
             connection = nil
         } else if connection == nil,
-            !node.server.isCatalogLocked() || nextAttempt <= .now() && !node.server.hasWaitingLogin
+            !node.server.isCatalogLocked() || nextAttempt <= .now() && !node.server.hasWaitingLogin()
         {
             connection = connect()
             if connection == nil { nextAttempt = .now() + .seconds(30) }
@@ -180,7 +180,7 @@ final class Keeper {
 
     /// A running server and an open connection hide mistakes until the next restart, which would then be an outage.
     private func inspectConfiguration(_ connection: SQLConnection) {
-        if !node.server.hasWaitingLogin { _ = connect() }
+        if !node.server.hasWaitingLogin() { _ = connect() }
         mistake =
             (try? node.server.configured("port")) == nil
             ? "its configuration has an error, so it would not start again"

@@ -1,5 +1,6 @@
 package import CIBReading
 internal import CRMSyntax
+internal import CommandSession
 internal import Glibc
 package import JSONText
 internal import Linux
@@ -283,7 +284,7 @@ extension LocalServer {
         guard unit == nil, let service, !service.hasPrefix("lockstep"),
             let process = postmaster.flatMap({ ProcessStatus($0.id) })
         else { return unit }
-        let line = "systemctl show --value -p MainPID \"$1\" 2>/dev/null | grep -qxE '\(process.id)|\(process.parent)'"
-        return runShellLine(line, service) ? service : nil
+        let main = properties("MainPID", ofUnit: service)?["MainPID"].flatMap { Int32($0) }
+        return [process.id, process.parent].contains(main) ? service : nil
     }
 }

@@ -99,9 +99,11 @@ private func requireValidFiles(on nodes: [String], _ database: DatabaseOverview,
 {
     for node in nodes {
         // A node that cannot tell, or a user whom ACLs keep from running tasks, is no reason to refuse.
-        guard
-            let problem = (try? DatabaseTask.parse.run(on: node, database.parameters, nil, session))?["problem"]?.string
-        else { continue }
+        guard let result = try? DatabaseTask.parse.run(on: node, database.parameters, nil, session) else {
+            session.console.warning("cannot check the configuration files of PostgreSQL on \(node)")
+            continue
+        }
+        guard let problem = result["problem"]?.string else { continue }
         throw CommandFailure(
             .configuration, "\(node): \(problem)",
             advice: "Nothing was changed. Correct the configuration of PostgreSQL first.")

@@ -16,7 +16,8 @@ package let unprotectCommand = Command(
     details: """
         Stops the application and its addresses, and deletes their resources and constraints. A unit that was running is
         then enabled and started in systemd on the same nodes, so it is down for the length of one restart. No data is
-        deleted. Other resources keep running, and so does an address that they use.
+        deleted, except what an --image container keeps outside its volumes. Other resources keep running, and so does an
+        address that they use.
         A PostgreSQL database is handed back to systemd on the node of its primary.
         """, words: [.resource]
 ) { session, arguments in
