@@ -490,7 +490,9 @@ def test_objects_and_settings_of_users_do_not_disturb_the_agent(new_cluster):
     cluster.sh("n1", f"echo shared_bufers = 1 >{CONFIGURATION}/conf.d/typo.conf")
     for command in ("restart", "switchover"):
         assert "shared_bufers" in cluster.crm(f"postgresql {command} db", check=False).stderr
-    cluster.sh("n1", f"rm {CONFIGURATION}/conf.d/typo.conf")
+    cluster.sh("n1", f"rm {CONFIGURATION}/conf.d/typo.conf; echo local all all mistyped >>{CONFIGURATION}/pg_hba.conf")
+    assert "pg_hba.conf" in cluster.crm("postgresql switchover db", check=False).stderr
+    cluster.sh("n1", f"sed -i /mistyped/d {CONFIGURATION}/pg_hba.conf")
 
     cluster.sql("n1", "create subscription feed connection 'port=1' publication all_rows with (connect = off);"
                 " alter subscription feed enable; select pg_reload_conf()")
@@ -527,6 +529,10 @@ def test_lock_in_another_database_is_no_failure(new_cluster):
     before = cluster.write()
     cluster.sh("n1", "psql -c 'lock pg_class; select pg_sleep(300)' </dev/null >/dev/null 2>&1 &", user="postgres")
     expect_logins_not_to_pile_up(cluster, "n1")
+    cluster.crm("--wait resource ban db n2")
+    cluster.crm("resource clear db")
+    time.sleep(30)
+    assert int(cluster.sh("n1", "pgrep -cf '[w]alsender.*waiting'", check=False).stdout) <= 2
     assert cluster.write(limit=30).server == before.server
 
 
@@ -546,6 +552,26 @@ def test_setup_does_not_take_the_configuration_of_a_database_in_another_director
     cluster.create_database()
     cluster.sh("n2", f"pg_createcluster {postgresql.VERSION} main --datadir /var/lib/postgresql/other")
     assert "belongs to another database" in cluster.crm(cluster.setup_command(), check=False).stderr
+
+
+@pytest.mark.long
+def test_new_standby_does_not_take_the_configuration_of_a_database_in_another_directory(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.crm("--wait node standby n2")
+    cluster.sh("n2", f"rm -r {cluster.data_directory} {CONFIGURATION}; pg_createcluster {VERSION} main --datadir /var/lib/postgresql/other")
+    cluster.crm("--wait node online n2", check=False)
+    assert "belongs to another database" in " ".join(cluster.crm("status", check=False).stdout.split())
+
+
+@pytest.mark.long
+def test_forced_switchover_leaves_a_primary_whose_files_have_an_error(new_cluster):
+    cluster = new_cluster()
+    cluster.set_up()
+    cluster.sh("n1", f"echo shared_bufers = 1 >{CONFIGURATION}/conf.d/typo.conf")
+    result = cluster.crm("--force postgresql switchover db", check=False)
+    assert "n2 is now the primary" in result.stdout + result.stderr
+    assert cluster.write(limit=60)
 
 
 def test_database_that_a_node_brings_along_is_left_alone(new_cluster):

@@ -60,8 +60,8 @@ def wait_until_replicating(lab):
 
 def test_existing_database_is_protected_restored_and_handed_back(lab):
     first, second = lab.hosts
-    for host in lab.hosts:
-        host.sh(f"systemd-run --unit=shop --property=Requires={UNIT}.service sleep infinity")
+    for host, relation in ((first, "Requires"), (second, "PartOf"), (first, "Requisite")):
+        host.sh(f"systemd-run --unit=shop --property={relation}={UNIT}.service sleep infinity")
         assert "shop.service requires" in first.sh(f"crm -F script run postgresql id=db virtual-ip:ip={SERVICE_ADDRESS} 2>&1", status=1)
         host.sh("systemctl stop shop")
     follow(lab, "Setting it up")
@@ -120,11 +120,14 @@ def test_application_follows_the_primary_and_both_outlast_the_cluster(lab):
 
 
 @pytest.mark.long
-def test_database_is_taken_over_from_a_unit_of_its_own(lab):
+@pytest.mark.parametrize("start", [
+    pytest.param(f"Restart=always\nExecStart={DEBIAN_PROGRAMS}/postgres", id="simple"),
+    pytest.param(f"Type=oneshot\nRemainAfterExit=yes\nExecStart={DEBIAN_PROGRAMS}/pg_ctl start", id="oneshot")])
+def test_database_is_taken_over_from_a_unit_of_its_own(lab, start):
     first, second = lab.hosts
     for host in lab.hosts:
-        host.write("/etc/systemd/system/shop.service", f"[Service]\nUser=postgres\nRestart=always\nEnvironment=TOKEN=7\nKillSignal=INT\nKillMode=mixed\n"
-                   f"ExecStart={DEBIAN_PROGRAMS}/postgres -D {CONFIGURATION}\n[Install]\nWantedBy=multi-user.target\n")
+        host.write("/etc/systemd/system/shop.service", "[Service]\nUser=postgres\nEnvironment=TOKEN=7\nKillSignal=INT\nKillMode=mixed\n"
+                   f"{start} -D {CONFIGURATION}\n[Install]\nWantedBy=multi-user.target\n")
         host.sh(f"systemctl stop {UNIT}; systemctl enable shop")
     first.sh("systemctl start shop; until pg_isready; do sleep 0.2; done")
     follow(lab, "Setting it up")

@@ -85,6 +85,7 @@ private struct AgentActions {
         try validate()
         guard !server.settings.password.isEmpty else { throw CommandFailure(.configuration, "password is not set") }
         let (state, data) = try node.read()
+        if data.system == nil { try server.requireUnusedConfiguration(except: state.facts.record?.system) }
         let isRunning = server.postmaster != nil
         if !isRunning { try node.markAsStandby(node: state.facts.node) }
         try node.publish(ServerCondition(.starting), state)

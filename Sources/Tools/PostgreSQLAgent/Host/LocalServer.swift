@@ -138,7 +138,7 @@ struct LocalServer {
 
     /// Returns whether a login like the agent's is waiting for a lock. Another would only take up one more connection.
     func hasWaitingLogin(to database: String = "postgres") -> Bool {
-        waitingSessions(in: database).contains { $0.dropLast().last == "startup" }
+        waitingSessions(in: database).contains { ["authentication", "startup"].contains($0.dropLast().last) }
     }
 
     private func waitingSessions(in database: String) -> [[Substring]] {

@@ -28,9 +28,10 @@ struct RemotePrimary {
     init?(_ facts: ClusterFacts, _ node: DatabaseNode) throws {
         guard let record = facts.record, let address = try Self.address(facts, node) else { return nil }
         (name, term, self.address, own) = (record.primary, record.term, address, facts.node)
+        // An abandoned login would keep its WAL sender for as long as it waits for a lock.
         var target = address.adding([
             "password": node.server.settings.password, "replication": "database",
-            "application_name": "lockstep agent", "options": "-c search_path=pg_catalog",
+            "application_name": "lockstep agent", "options": "-c search_path=pg_catalog -c lock_timeout=2s",
         ])
         // The server and PostgreSQL's programs read these variables themselves.
         for (name, value) in node.server.environment

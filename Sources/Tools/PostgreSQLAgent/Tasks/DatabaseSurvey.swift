@@ -64,7 +64,7 @@ package struct DatabaseSurvey {
         }
         (system, timeline, written) = (data.system, data.timeline, data.label?.written)
         guard system != nil else {
-            try Self.requireUnusedConfiguration(server)
+            try server.requireUnusedConfiguration()
             return
         }
         guard directory.text(of: "PG_VERSION").map(trimmed) == String(release) else {
@@ -114,18 +114,6 @@ package struct DatabaseSurvey {
         warnings = warnings.uniqued
     }
 
-    /// The setup would replace that configuration, and take its port.
-    private static func requireUnusedConfiguration(_ server: LocalServer) throws {
-        let file = server.settings.configFile
-        guard let output = try? server.output(of: "postgres", ["-C", "data_directory", "--config-file=" + file]),
-            let path = output.split(separator: "\n").last.map(String.init),
-            DataDirectory(path: path, user: server.user).data.system != nil
-        else { return }
-        throw databaseFailure(
-            "\(file) belongs to another database, in \(path). Remove or rename that first, as with pg_dropcluster or pg_renamecluster"
-        )
-    }
-
     private mutating func examineRunning(_ server: LocalServer) throws -> SQLConnection {
         let connection: SQLConnection
         let user = server.settings.user
@@ -134,12 +122,7 @@ package struct DatabaseSurvey {
                 "the user \(user) cannot connect to the database postgres (\(reason(for: error))). Add to pg_hba.conf: local all \(user) peer"
             )
         }
-        if let mistake = try connection.query(
-            "SELECT line_number, error FROM pg_hba_file_rules WHERE error <> '' AND type IS NULL"
-        ).first {
-            throw databaseFailure(
-                "PostgreSQL would not start again, because of line \(mistake[0]) of pg_hba.conf: \(mistake[1])")
-        }
+        try connection.requireValidAccessRules()
         for row in try connection.query(
             "SELECT name, current_setting(name) FROM pg_settings WHERE source = 'command line'")
         {
@@ -267,7 +250,32 @@ extension DatabaseSurvey {
     }
 }
 
+extension SQLConnection {
+    /// Throws if `pg_hba.conf` would keep the server from starting. A rule that has a type despite its error is only ineffective.
+    func requireValidAccessRules() throws(CommandFailure) {
+        let rows = try? query("SELECT line_number, error FROM pg_hba_file_rules WHERE error <> '' AND type IS NULL")
+        guard let mistake = rows?.first else { return }
+        throw databaseFailure(
+            "PostgreSQL would not start again, because of line \(mistake[0]) of pg_hba.conf: \(mistake[1])")
+    }
+}
+
 extension LocalServer {
+    /// Throws if the configuration is that of a database in another directory, whose port this server would take.
+    ///
+    /// - Parameter system: The system identifier of the cluster's database, if it has one yet.
+    func requireUnusedConfiguration(except system: String? = nil) throws {
+        let file = settings.configFile
+        guard let output = try? output(of: "postgres", ["-C", "data_directory", "--config-file=" + file]),
+            let path = output.split(separator: "\n").last.map(String.init),
+            let other = DataDirectory(path: path, user: user).data.system, other != system
+        else { return }
+        throw CommandFailure(
+            .notInstalled,
+            "\(file) belongs to another database, in \(path). Remove or rename that first, as with pg_dropcluster or pg_renamecluster"
+        )
+    }
+
     /// The systemd service in which the server runs, which may also be the cluster's or that of a login.
     private var service: String? {
         let groups = postmaster.flatMap { try? File.readText("/proc/\($0.id)/cgroup") } ?? ""
@@ -284,7 +292,11 @@ extension LocalServer {
         guard unit == nil, let service, !service.hasPrefix("lockstep"),
             let process = postmaster.flatMap({ ProcessStatus($0.id) })
         else { return unit }
-        let main = properties("MainPID", ofUnit: service)?["MainPID"].flatMap { Int32($0) }
-        return [process.id, process.parent].contains(main) ? service : nil
+        let values = properties("MainPID,ExecStart", ofUnit: service) ?? [:]
+        // A unit of the type oneshot has no main process.
+        let runsServer =
+            [process.id, process.parent].contains(values["MainPID"].flatMap { Int32($0) })
+            || values["MainPID"] == "0" && values["ExecStart"]?.contains("pg_ctl") == true
+        return runsServer ? service : nil
     }
 }

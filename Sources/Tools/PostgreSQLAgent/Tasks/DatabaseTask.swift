@@ -79,7 +79,10 @@ package enum DatabaseTask: String {
             return JSON.object(["problems": JSON(strings: problems)]).text
         case .undo: try undo(server, to: DatabaseSurvey(try JSON(parsing: argument.utf8)), systemd)
         case .parse:
-            do { _ = try server.configured("port") } catch {
+            do {
+                _ = try server.configured("port")
+                if !server.isCatalogLocked() { try (try? server.connect())?.requireValidAccessRules() }
+            } catch {
                 return JSON.object(["problem": .string(reason(for: error))]).text
             }
         case .dependents:
@@ -114,14 +117,14 @@ package enum DatabaseTask: String {
 
     /// The cluster runs the server without its unit, which stays stopped.
     private static func examineDependents(of unit: String) throws -> [String] {
-        guard let values = properties("RequiredBy,BoundBy,WantedBy,Wants", ofUnit: unit) else {
+        guard let values = properties("RequiredBy,BoundBy,ConsistsOf,RequisiteOf,WantedBy,Wants", ofUnit: unit) else {
             throw databaseFailure("cannot tell which units depend on \(unit). To see why, run: systemctl show \(unit)")
         }
         func related(_ names: String...) -> [String] {
             names.flatMap { values[$0]?.split(separator: " ") ?? [] }.map(String.init)
                 .filter { $0 != "postgresql.service" && ($0.hasSuffix(".service") || $0.hasSuffix(".timer")) }
         }
-        for other in related("RequiredBy", "BoundBy")
+        for other in related("RequiredBy", "BoundBy", "ConsistsOf", "RequisiteOf")
         where properties("ActiveState", ofUnit: other)?["ActiveState"] == "active" {
             throw databaseFailure(
                 "\(other) requires \(unit), which stays stopped under the cluster, so it would stop too. Remove that dependency first"
@@ -130,7 +133,8 @@ package enum DatabaseTask: String {
         return related("RequiredBy", "BoundBy", "WantedBy").map {
             "\($0) starts \(unit) outside the cluster. Remove that dependency on every node"
         }
-            + related("Wants").map {
+            + related("Wants").filter { properties("WantedBy", ofUnit: $0)?["WantedBy"]?.contains(".target") != true }
+            .map {
                 "\($0) will no longer start at boot, because \(unit) stays stopped. Replace it with a job that does not depend on that"
             }
     }

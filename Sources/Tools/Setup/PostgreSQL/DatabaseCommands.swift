@@ -160,7 +160,8 @@ private func switchOver(
         try watch.wait(for: "\(node) to become the primary") { $0.primary?.name == node }
     }
     try setConstraint(false)
-    _ = try result.get()
+    // A failure of the former primary also ends the wait.
+    if try watch.read().primary?.name != node { _ = try result.get() }
     session.console.note("\(node) is now the primary of \(id)")
     try watch.awaitReplication(on: [primary])
 }

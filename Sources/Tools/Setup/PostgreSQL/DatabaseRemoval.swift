@@ -44,7 +44,8 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
     }
     try confirm(
         session,
-        "\(list([id] + addresses, last: "and")) will be stopped and deleted. The database will then run on \(primary) only."
+        "\(list([id] + addresses, last: "and")) will be stopped and deleted. The database will then run on \(primary) only. "
+            + "If it had a unit of your own, you must start that again."
     )
     session.facilities.interruptions.hold()
     defer { session.facilities.interruptions.release() }
