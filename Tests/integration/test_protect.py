@@ -214,8 +214,12 @@ def test_aliases_queues_private_directories_links_and_targets(pair):
     assert n2.sh("systemctl is-enabled store", status=1) == "disabled\n"
 
     n1.sh("crm node online n1; mkdir -m 750 /etc/private; echo token >/etc/private/store")
-    assert "every user there could read it" in words(n1, "! crm protect store --file /etc/private/store --copy-files")
-    n2.sh("mkdir -m 750 /etc/private")
+    assert "other users there could read it" in words(n1, "! crm protect store --file /etc/private/store --copy-files")
+    n1.sh("chgrp adm /etc/private/store; chmod 640 /etc/private/store")
+    assert "other users there could read it" in words(n1, "! crm protect store --file /etc/private/store --copy-files")
+    n2.sh("mkdir -m 750 /etc/private; setfacl -dm u:nobody:r /etc/private")
+    assert "would inherit the ACL" in words(n1, "! crm protect store --file /etc/private/store --copy-files")
+    n2.sh("setfacl -k /etc/private")
     n1.sh("crm protect store --file /etc/private/store --copy-files")
     n1.sh("echo key >/etc/store.key; ln -s ../store.key /etc/private/key")
     assert "/etc/store.key does not exist" in words(n1, "! crm protect store --file /etc/private --copy-files")
@@ -264,3 +268,32 @@ def test_unit_in_maintenance_is_not_started_through_another(pair):
     for command in ("maintenance on", "resource unmanage"):
         assert "crm maintenance on feeder" in words(n1, f"! crm {command} store")
     n1.sh("crm maintenance on feeder; crm maintenance on store")
+    assert "manage store again" in words(n1, "! crm maintenance off feeder")
+    n1.sh("crm maintenance off store; crm maintenance off feeder")
+
+
+def test_alias_that_only_one_node_has_is_noticed(pair):
+    n1, n2 = pair.hosts
+    add_service(pair, "store", "[Install]", "Alias=stored.service")
+    add_service(pair, "feeder", "[Unit]", "Requires=stored.service")
+    n1.sh("systemctl enable --now store")
+    assert "multi-user.target" not in words(n1, "! crm protect stored")
+    n1.sh("crm protect store")
+    assert "n2: feeder.service requires stored.service" in words(n1, "! crm protect feeder")
+    n2.sh("systemctl enable store; crm protect store; crm protect feeder; crm --wait node standby n1; ! systemctl is-enabled store")
+    assert active_on(pair, "store", "feeder") == ["n2", "n2"]
+
+
+def test_nodes_are_checked_again_after_the_question(pair):
+    def answer_after(command):
+        return words(n1, f""": >/run/screen; (until grep -q Continue /run/screen; do sleep 0.2; done; {command} >&2; echo y) |
+            script -qfc 'crm protect app' /run/screen""")
+
+    n1, _ = pair.hosts
+    add_service(pair, "app")
+    assert "since it was checked" in answer_after("systemctl start app")
+    before = process(n1, "app")
+    assert "which is in standby" in answer_after("crm --wait node standby n1")
+    n1.sh("crm --wait node online n1")
+    assert "app is protected" in answer_after("systemctl enable app")
+    assert process(n1, "app") == before and n1.sh("! systemctl is-enabled app") == "disabled\n"

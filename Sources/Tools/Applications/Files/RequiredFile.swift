@@ -122,11 +122,16 @@ struct RequiredFile: Equatable {
             throw CommandFailure(
                 .failure, "it is a \(old.kind.rawValue) there, not a \(kind.rawValue). Remove it first")
         }
-        if kind == .file, isShielded, mode & 0o006 != 0, !Self.isShielded(path) {
+        if kind == .file, isShielded, mode & (groupID == 0 ? 0o006 : 0o066) != 0, !Self.isShielded(path) {
             throw CommandFailure(
                 .unsafe,
-                "every user there could read it. First give \(parent) and the directories above it the same owners and modes there"
+                "other users there could read it. First give \(parent) and the directories above it the same owners and modes there"
             )
+        }
+        if kind != .link, let nearest = parents.last(where: { fileExists($0) }),
+            getxattr(nearest, "system.posix_acl_default", nil, 0) > 0
+        {
+            throw CommandFailure(.unsafe, "it would inherit the ACL of \(nearest) there. Copy it with: rsync -aAX")
         }
         // The daemon's mask would keep the files' owners from listing the directories above them.
         let mask = umask(0o022)

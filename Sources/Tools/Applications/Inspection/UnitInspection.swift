@@ -46,7 +46,7 @@ struct UnitInspection {
     private func isOnlyEnabled(in target: String) -> Bool {
         func isLinked(_ target: Substring) -> Bool {
             ["wants", "requires", "upholds"].contains {
-                linkTarget("/etc/systemd/system/\(target).\($0)/\(name)") != nil
+                linkTarget("/etc/systemd/system/\(target).\($0)/\(values["Id"] ?? name)") != nil
             }
         }
         // The status has a warning of its own for a unit that a generator attaches.

@@ -239,6 +239,14 @@ struct ReadinessCheck {
         guard let values = node.units[unit] else { return nil }
         guard values["LoadState"] == "loaded" else { return Lack(unitIsMissing(unit)) }
         if values["DynamicUser"] != "yes", let problem = problem(ofUser: values["User"]) { return problem }
+        let required = ["Requires", "BindsTo", "Requisite"].flatMap { values[$0]?.split(separator: " ") ?? [] }
+        for other in required.map(String.init) where other.hasSuffix(".service") && !isSystemUnit(other) {
+            guard node.units[other]?["LoadState"] == "not-found" else { continue }
+            return Lack(
+                "\(unit) requires \(other), which does not exist",
+                remedy:
+                    "Install it there. If it is an alias of a protected unit, enable that there, and protect it again")
+        }
         // As in `/etc/app.env (ignore_errors=no)`. Outside /etc, another unit may create the file.
         let files = (values["EnvironmentFiles"] ?? "").split(separator: " ").map(String.init)
         for (file, mark) in zip(files, files.dropFirst())

@@ -165,33 +165,29 @@ private func setMeta(_ name: String, _ value: String, _ session: Session, _ ids:
     // The effect of `target-role` on the targets is obvious, but managing a resource again can have any effect.
     let consequences: ImpactNotice = name == "target-role" ? .reportedIfOthersAffected(resources) : .show
     try session.editor.edit(checks: false, consequences: consequences) { draft throws(CommandFailure) in
-        for id in resources {
-            try draft.setValue(name, value, in: "meta_attributes", ofResource: id)
-            try draft.removeMetaFromChildren(try draft.requireResource(id), name, except: kept)
-        }
+        try draft.setMeta(name, value, of: resources, except: kept)
     }
 }
 
 /// Sets `maintenance` or `is-managed`. As in crmsh, a group member that has been taken out of the cluster's hands stays so,
-/// unless the command is forced.
+/// unless its group is managed again by force.
 private func setManagement(_ name: String, _ value: String, _ session: Session, _ ids: [String]) throws {
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.editor.draft().resolveTargets(ids)
     func unmanages(_ value: String) -> Bool { Bool(flagText: value) == (name == "maintenance") }
-    if unmanages(value), !session.options.forces, let other = try indirectStarters(of: resources, session).first {
-        throw CommandFailure(
-            .unsafe,
-            "if you stopped \(list(ids, last: "or")), the cluster would start it again, because the unit of \(other) depends on it",
-            advice: "Nothing was changed. Add --force, or first run: \(session.programName) maintenance on \(other)")
-    }
     var kept: [String] = []
-    for id in session.options.forces ? [] : resources {
+    for id in session.options.forces && !unmanages(value) ? [] : resources {
         try session.editor.draft().requireResource(id).forEachDescendant { group in
             guard group.name == "group" else { return }
             kept += group.children("primitive").filter {
                 $0.values(in: "meta_attributes").contains { $0.name == name && unmanages($0.value) }
             }.compactMap(\.id)
         }
+    }
+    if !session.options.forces {
+        var proposal = try session.editor.draft()
+        try proposal.setMeta(name, value, of: resources, except: kept)
+        try requireNoNewIndirectStarters(in: proposal, session)
     }
     try setMeta(name, value, session, ids, except: kept)
     for id in kept where !unmanages(value) && !resources.contains(id) {
@@ -275,6 +271,15 @@ private func start(_ ids: [String], _ roles: [String: String]?, _ session: Sessi
 }
 
 extension ConfigurationDraft {
+    fileprivate mutating func setMeta(_ name: String, _ value: String, of ids: [String], except kept: [String])
+        throws(CommandFailure)
+    {
+        for id in ids {
+            try setValue(name, value, in: "meta_attributes", ofResource: id)
+            try removeMetaFromChildren(try requireResource(id), name, except: kept)
+        }
+    }
+
     /// Returns whether any of the resources has `target-role=Stopped`.
     fileprivate func isAnyStopped(_ ids: [String]) -> Bool {
         resolveTargets(ids).contains { resource($0)?.isSetToStopped == true }

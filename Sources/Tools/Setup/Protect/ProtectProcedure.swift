@@ -43,11 +43,12 @@ struct ProtectProcedure: SetupProcedure {
 
     func run() throws -> String {
         var (planner, survey) = (planner, survey)
+        let outcome = copies == nil ? "Nothing was changed." : "Only the files were copied."
         if let copies {
             try copies.showDifferences()
             try confirm(session, "These files will be copied from \(activity.node).")
             try copies.copy()
-            survey = try planner.survey(awaitsFiles: false, outcome: "Only the files were copied.")
+            survey = try planner.survey(awaitsFiles: false, outcome: outcome)
         }
         guard let plan = try planner.plan(survey) else {
             _ = readinessFindings(of: activity.members, session)
@@ -55,6 +56,17 @@ struct ProtectProcedure: SetupProcedure {
         }
         try plan.show(on: session.console)
         try confirm(session, "")
+        if session.console.isTerminal {
+            // Anything may have happened while a question was waiting for its answer.
+            let planned = survey
+            session.editor.invalidateCachedCIB()
+            survey = try planner.survey(awaitsFiles: false, outcome: outcome)
+            guard (survey.running, survey.place) == (planned.running, planned.place) else {
+                throw CommandFailure(
+                    .outdated, "\(id) has started, stopped or moved since it was checked",
+                    advice: "\(outcome) Run the command again.")
+            }
+        }
         let (earlier, options) = (try session.cluster.status(), session.options)
         (session.options.waits, session.options.waitLimit) = (false, max(options.waitLimit, 600))
         defer { session.options = options }
