@@ -50,8 +50,8 @@ PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks
 
 MAKEFLAGS += --no-print-directory
 .PHONY: help demo check-compiler check-root debug-build programs libraries build test test-all test-rest test-long long-simulator long-checkers \
-	long-integration long-chaos long-operator long-week long-agents long-postgresql test-clean test-machines test-recorded test-ansible test-low-priority \
-	previous-release lint unit loopback seeds unit-host unit-slow simulate fuzz integration try chaos operate week compare-scenarios bench reference \
+	long-integration long-chaos long-operator long-week long-agents long-postgresql test-clean test-machines test-recorded test-ansible test-optimized \
+	test-beside-build test-beside-clusters previous-release lint unit loopback seeds unit-host unit-slow simulate fuzz integration try chaos operate week compare-scenarios bench reference \
 	install uninstall package docs clean
 
 help: ## list the targets
@@ -96,9 +96,8 @@ test-all: check-root ## run the full suite, as root: adds lint, model checks, th
 test-rest: check-root debug-build ## run what `make test-all` adds to `make test`
 	@tools/packages test
 	@$(MAKE) libraries
-	@$(MAKE) --jobs 2 --old-file libraries build previous-release
 	@rm -f $(patsubst %,$(RESULTS)/%.*xml,unit-host unit-slow integration)
-	@$(MAKE) --jobs 2 --keep-going integration test-low-priority ONLY=; status=$$?; \
+	@$(MAKE) --jobs 3 --keep-going test-optimized test-beside-build ONLY=; status=$$?; \
 		tools/test-summary $(RESULTS) unit-host unit-slow integration && exit $$status
 	@echo "Nothing failed, and nothing was skipped."
 
@@ -182,10 +181,16 @@ test-ansible: programs ## follow the Ansible guide with the ha_cluster role, whi
 previous-release:
 	@SWIFT=$(SWIFT) tools/previous-release >/dev/null || [ $$? = 75 ]
 
-# Real clusters mostly wait, so `make test-all` runs this in parallel with them on the CPU time that they leave.
-test-low-priority:
-	@tools/quietly checks "Running lint, slow tests, the simulator and fuzzers" \
-		nice $(MAKE) --jobs 1 --keep-going --old-file debug-build lint unit-host unit-slow simulate fuzz
+test-optimized:
+	@$(MAKE) --old-file libraries build previous-release
+	@$(MAKE) integration test-beside-clusters
+
+# The optimized build often has only one module to compile, and real clusters mostly wait. These two use the CPU time that they leave.
+test-beside-build:
+	@tools/quietly checks "Running lint, the host's unit tests and fuzzers" nice $(MAKE) --jobs 1 --old-file debug-build lint unit-host fuzz
+
+test-beside-clusters:
+	@tools/quietly models "Running slow tests and the simulator" nice $(MAKE) --jobs 1 unit-slow simulate
 
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@tools/packages lint
