@@ -190,7 +190,8 @@ def test_crm_refuses_empty_values_and_leaves_a_member_in_maintenance(pair):
     pair.configure("primitive member ocf:pacemaker:Dummy params fake=own meta maintenance=true\ngroup all member")
     for command in ("resource param member set fake", "configure set member.fake"):
         assert "is empty" in n1.sh(f"! crm {command} '' 2>&1")
-    assert "member is still unmanaged" in n1.sh("crm --force resource maintenance all on; crm resource maintenance all off 2>&1")
+    for crm in ("crm", "crm --force"):
+        assert "member is still unmanaged" in n1.sh(f"{crm} resource maintenance all on; crm resource maintenance all off 2>&1")
     assert "maintenance=true" in n1.sh("crm configure show member")
     assert "maintenance=true" not in n1.sh("crm --force resource maintenance all off; crm configure show member")
     assert n1.sh("crm cluster stop >&2; ! systemctl is-active lockstepd") == "inactive\n"

@@ -186,11 +186,8 @@ final class Keeper {
             ? "its configuration has an error, so it would not start again"
                 + (node.policy.mode == .asynchronous ? "" : ", and commits would wait if a node failed")
             : nil
-        // A rule that has a type despite its error is only ineffective.
-        if let line = try? connection.query(
-            "SELECT line_number FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL"
-        ).first {
-            mistake = "line \(line[0]) of its pg_hba.conf has an error, so it would not start again"
+        if let line = try? connection.accessRuleError()?.line {
+            mistake = "line \(line) of its pg_hba.conf has an error, so it would not start again"
         }
         nextInspection = .now() + .seconds(mistake ?? refusal == nil ? 60 : 2)
         // By default, a subscription confirms changes to its publisher before any standby has them.

@@ -122,7 +122,7 @@ package struct DatabaseSurvey {
                 "the user \(user) cannot connect to the database postgres (\(reason(for: error))). Add to pg_hba.conf: local all \(user) peer"
             )
         }
-        try connection.requireValidAccessRules()
+        if let mistake = try connection.accessRuleError() { throw mistake.failure }
         for row in try connection.query(
             "SELECT name, current_setting(name) FROM pg_settings WHERE source = 'command line'")
         {
@@ -250,13 +250,22 @@ extension DatabaseSurvey {
     }
 }
 
+/// A line of `pg_hba.conf` that PostgreSQL rejects.
+struct AccessRuleError {
+    let line: String
+    let cause: String
+
+    var failure: CommandFailure {
+        databaseFailure("PostgreSQL would not start again, because of line \(line) of pg_hba.conf: \(cause)")
+    }
+}
+
 extension SQLConnection {
-    /// Throws if `pg_hba.conf` would keep the server from starting. A rule that has a type despite its error is only ineffective.
-    func requireValidAccessRules() throws(CommandFailure) {
-        let rows = try? query("SELECT line_number, error FROM pg_hba_file_rules WHERE error <> '' AND type IS NULL")
-        guard let mistake = rows?.first else { return }
-        throw databaseFailure(
-            "PostgreSQL would not start again, because of line \(mistake[0]) of pg_hba.conf: \(mistake[1])")
+    /// Returns the first error in `pg_hba.conf` that would keep the server from starting.
+    func accessRuleError() throws(CommandFailure) -> AccessRuleError? {
+        // A rule that has a type despite its error is only ineffective.
+        try query("SELECT line_number, error FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL").first
+            .map { AccessRuleError(line: $0[0], cause: $0[1]) }
     }
 }
 

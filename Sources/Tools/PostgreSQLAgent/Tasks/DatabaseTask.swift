@@ -81,7 +81,9 @@ package enum DatabaseTask: String {
         case .parse:
             do {
                 _ = try server.configured("port")
-                if !server.isCatalogLocked() { try (try? server.connect())?.requireValidAccessRules() }
+                if !server.isCatalogLocked(), let mistake = try? server.connect().accessRuleError() {
+                    throw mistake.failure
+                }
             } catch {
                 return JSON.object(["problem": .string(reason(for: error))]).text
             }
