@@ -1,4 +1,4 @@
-"""ocf:lockstep:Process when another user controls the directory of the service's files."""
+"""ocf:lockstep:Process when the service hangs, or another user controls the directory of its files."""
 import os
 import subprocess
 from pathlib import Path
@@ -9,17 +9,31 @@ from harness import REPOSITORY, run
 from harness.lab import eventually
 
 
+def process_agent(**parameters):
+    """Returns a function that runs an action, and returns its exit status."""
+    environment = os.environ | {f"OCF_RESKEY_{name}": value for name, value in parameters.items()}
+    return lambda action: subprocess.call([f"{REPOSITORY}/resource-agents/lockstep/Process", action], env=environment)
+
+
+@pytest.mark.timeout(120)
+@pytest.mark.parametrize("stop_timeout, operation_timeout", [("09", "0"), ("900", "4000")])
+def test_hung_worker_is_killed_among_many_processes(stop_timeout, operation_timeout):
+    run("sh", "-c", "for number in $(seq 2000); do sleep 900 & done; echo 9000 >/proc/sys/kernel/ns_last_pid")
+    # SIGTERM ends the shell that leads the group, but not its worker.
+    agent = process_agent(command="(trap '' TERM; exec sleep 901); true", stop_timeout=stop_timeout, CRM_meta_timeout=operation_timeout)
+    assert agent("start") == 0
+    eventually(lambda: subprocess.call(["pgrep", "-fx", "sleep 901"]) == 0, "the worker")
+    assert agent("stop") == 0
+    assert subprocess.call(["pgrep", "-fx", "sleep 901"]) == 1
+
+
 @pytest.mark.parametrize("parameter", ["logfile", "pidfile"])
 def test_users_file_is_written_with_the_users_rights(parameter):
     own, protected = Path("/tmp/service/file"), Path("/tmp/protected")
     run("install", "-d", "-o", "nobody", own.parent)
     protected.write_text("unchanged")
     parameters = {"command": "echo hello; exec sleep 900", "user": "nobody", parameter: str(own), "monitor_command": "test $(id -un) = nobody"}
-    environment = os.environ | {f"OCF_RESKEY_{name}": value for name, value in parameters.items()}
-
-    def agent(action):
-        return subprocess.call([f"{REPOSITORY}/resource-agents/lockstep/Process", action], env=environment)
-
+    agent = process_agent(**parameters)
     assert [agent("start"), agent("monitor")] == [0, 0]
     eventually(own.read_text, "the file's content")
     assert own.owner() == "nobody"
