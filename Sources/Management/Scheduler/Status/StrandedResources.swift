@@ -5,17 +5,13 @@ import XMLTree
 
 /// Records that the failure of a primitive on a node keeps it from running.
 struct FailureBan: Sendable {
-    enum Extent: Sendable {
-        case node
-        /// The agent reported a configuration error.
-        case allNodes
-        /// The administrator chose `on-fail=stop`.
-        case untilCleanup
-    }
-
     var resource: ResourceIndex
     var node: NodeIndex
-    var extent = Extent.node
+    /// Whether the resource is banned from all nodes, after a configuration error or with `on-fail=stop`.
+    ///
+    /// Such a resource is never retried. An agent that rejects its parameters may have reported a stop that it has not
+    /// made, and lifting the ban could start a second copy on any node.
+    var coversAllNodes = false
 }
 
 extension PlanReader {
@@ -28,8 +24,7 @@ extension PlanReader {
         let bans = Dictionary(grouping: shared.failureBans) { name(of: $0.resource) }
         return bans.sorted { $0.key < $1.key }.compactMap { id, bans in
             let instances = instances(like: bans[0].resource)
-            guard !bans.contains(where: { $0.extent == .untilCleanup }), instances.allSatisfy(mayBeRetried)
-            else { return nil }
+            guard !bans.contains(where: \.coversAllNodes), instances.allSatisfy(mayBeRetried) else { return nil }
             let isDown = isOutOfService(instances)
             let useful = isDown ? state.nodeOrder : reachableNodes(forUnreachable: bans[0].resource)
             let banned = useful.filter { node in bans.contains { $0.node == node } }
@@ -40,7 +35,7 @@ extension PlanReader {
             let retried = banned.compactMap { node -> StrandedResource.Ban? in
                 let name = state.nodes[node].name
                 let entries = (failures[id] ?? []).filter { $0.nodeName == name }.map(\.element)
-                let isQuiet = quiet.contains(node) || bans.contains { $0.node == node && $0.extent == .allNodes }
+                let isQuiet = quiet.contains(node)
                 // A move is not worth it if the software was missing there.
                 let isWorthMove = mayMove && placement.isAvailable(node) && !entries.contains { $0["rc-code"] == "5" }
                 guard isQuiet || isWorthMove, let time = entries.map(Self.endTime).max() else { return nil }

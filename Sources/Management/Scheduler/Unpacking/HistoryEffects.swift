@@ -235,7 +235,7 @@ extension ClusterReader {
         }
         if failRole == .stopped {
             banEverywhere(index)
-            shared.failureBans.append(FailureBan(resource: index, node: reading.node, extent: .untilCleanup))
+            shared.failureBans.append(FailureBan(resource: index, node: reading.node, coversAllNodes: true))
         }
     }
 
@@ -243,8 +243,7 @@ extension ClusterReader {
     private mutating func ban(_ banned: ResourceIndex, after reading: HistoryUnpackState, _ kind: ScoreCause.Failure) {
         let isFatal = kind == .fatalError
         addScore(banned, on: isFatal ? nil : reading.node, .minusInfinity, because: .failure(kind))
-        shared.failureBans.append(
-            FailureBan(resource: reading.resource, node: reading.node, extent: isFatal ? .allNodes : .node))
+        shared.failureBans.append(FailureBan(resource: reading.resource, node: reading.node, coversAllNodes: isFatal))
     }
 
     private func roleAfterFailure(_ index: ResourceIndex, _ operation: String, _ response: FailureResponse) -> Role {

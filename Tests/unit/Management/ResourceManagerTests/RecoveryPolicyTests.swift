@@ -149,7 +149,7 @@ extension TestCluster {
 }
 
 @Suite struct FailureRetryTests {
-    @Test(arguments: [1, 5, 6] as [Int32]) func resourceThatFailedEverywhereStartsWhenTheFaultHasPassed(code: Int32)
+    @Test(arguments: [1, 5] as [Int32]) func resourceThatFailedEverywhereStartsWhenTheFaultHasPassed(code: Int32)
         throws
     {
         let cluster = try pairWithWeb()
@@ -162,6 +162,15 @@ extension TestCluster {
         cluster.behavior = { _, _, _ in nil }
         cluster.run(.seconds(12))
         #expect(cluster.runs("app") && cluster[2].status.retries.isEmpty)
+    }
+
+    /// `Filesystem` 4.16 answers so if it has disowned a mount that is still there.
+    @Test func configurationErrorIsNeverRetried() throws {
+        let cluster = try retriedPair()
+        cluster.failStarts(of: "app", with: 6)
+        try cluster.configure(1, primitive("app"), in: .resources)
+        cluster.run(.seconds(20))
+        #expect(cluster.count("app start") == 1 && cluster[1].status.retries.isEmpty)
     }
 
     /// Found by the ordinary week: outages that were a minute apart counted as one long outage.
