@@ -119,6 +119,20 @@ def test_application_follows_the_primary_and_both_outlast_the_cluster(lab):
     eventually(lambda: client(lab, "insert into rows select * from rows returning 1", "10.77.1.2") == "1", "a write")
 
 
+def test_setup_is_undone_if_systemd_cannot_disable_the_unit_of_the_database(lab):
+    first, second = lab.hosts
+    for host in lab.hosts:
+        host.write("/var/local/shop.service", "[Service]\nUser=postgres\nKillSignal=INT\n"
+                   f"ExecStart={DEBIAN_PROGRAMS}/postgres -D {CONFIGURATION}\n[Install]\nWantedBy=multi-user.target\n")
+        host.sh(f"systemctl stop {UNIT}; systemctl enable /var/local/shop.service")
+    first.sh("systemctl start shop; until pg_isready; do sleep 0.2; done")
+    second.sh("cd /etc/systemd/system; mount --bind -o ro multi-user.target.wants multi-user.target.wants")
+    output = " ".join(first.sh(f"crm -F script run postgresql id=db virtual-ip:ip={SERVICE_ADDRESS} 2>&1", status=1).split())
+    assert "n2: systemctl disable shop.service failed" in output and "The setup was undone" in output
+    # A plain `systemctl disable` would have deleted the link through which systemd knows this unit.
+    assert first.is_active("shop") and first.sh("systemctl is-enabled shop") == "enabled\n"
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("start", [
     pytest.param(f"Restart=always\nExecStart={DEBIAN_PROGRAMS}/postgres", id="simple"),

@@ -50,10 +50,7 @@ func perform(_ task: NodeTask, _ session: Session) throws -> String {
     case .notify:
         try deliverNotice(task.input, session)
         return ""
-    case .postgreSQL:
-        return try DatabaseTask.perform(task.arguments, input: task.input, session) { words in
-            if hasServiceManager(session) { try? systemctl(words) }
-        }
+    case .postgreSQL: return try DatabaseTask.perform(task.arguments, input: task.input, session)
     case .listFiles:
         if let refusal = task.arguments.compactMap(RequiredFile.refusal).first {
             throw CommandFailure(.failure, refusal)

@@ -18,6 +18,7 @@ package struct DatabaseSurvey {
     package internal(set) var hasUserData = false
     /// The systemd service that has started the server.
     package internal(set) var unit: String?
+    private(set) var isUnitEnabled = false
     /// The latest record that the node has written under an earlier setup.
     package internal(set) var written: ReplicationRecord?
     /// Whether this is a restored backup whose first start would replay the WAL archive.
@@ -72,6 +73,7 @@ package struct DatabaseSurvey {
         }
         (isStandby, hasUserData, isRunning) = (directory.isStandby, directory.hasUserData, server.postmaster != nil)
         unit = server.controllingUnit
+        if let unit { isUnitEnabled = try isEnabled(unit: unit) }
         replaysArchive = data.isBackup && (try? server.configured("restore_command"))?.isEmpty == false
         isRecoveringToTarget =
             directory.contains("recovery.signal")
@@ -224,7 +226,7 @@ extension DatabaseSurvey {
             "system": system.map(JSON.string), "release": JSON(count: release), "running": .bool(isRunning),
             "standby": .bool(isStandby), "user_data": .bool(hasUserData), "unit": unit.map(JSON.string),
             "written": written.map { .string($0.description) }, "replays_archive": .bool(replaysArchive),
-            "has_target": .bool(isRecoveringToTarget),
+            "has_target": .bool(isRecoveringToTarget), "unit_enabled": .bool(isUnitEnabled),
             "checkpoint": JSON(count: checkpoint), "timeline": JSON(count: timeline), "needs": needs.json,
             "own_files": JSON(strings: ownFiles), "shared_files": JSON(strings: sharedFiles), "changes": pairs(changes),
             "options": pairs(options), "variables": JSON(strings: variables), "warnings": JSON(strings: warnings),
@@ -246,6 +248,7 @@ extension DatabaseSurvey {
         (changes, options, isRecoveringToTarget) = (
             pairs("changes"), pairs("options"), json["has_target"]?.bool == true
         )
+        isUnitEnabled = json["unit_enabled"]?.bool == true
         (variables, warnings) = (json.strings("variables"), json.strings("warnings"))
     }
 }

@@ -34,7 +34,8 @@ package enum DatabaseTask: String {
     case enlist
     /// Has the keeper of the primitive in the argument replace the data with a new copy.
     case rebuild
-    /// Turns the stopped primary into a database of its own, and has systemd start it.
+    /// Turns the stopped primary into a database of its own, and has systemd start it. The answer has a `problem`
+    /// if systemd has failed to.
     case release
 
     /// Runs the task on a member.
@@ -55,11 +56,7 @@ package enum DatabaseTask: String {
     }
 
     /// Carries out a task that `run` has sent, and returns its output.
-    ///
-    /// - Parameter systemd: Runs `systemctl` with some arguments, if systemd manages this node.
-    package static func perform(_ arguments: [String], input: String, _ session: Session, systemd: ([String]) -> Void)
-        throws -> String
-    {
+    package static func perform(_ arguments: [String], input: String, _ session: Session) throws -> String {
         guard let task = arguments.first.flatMap(DatabaseTask.init) else {
             throw databaseFailure("this node does not know the task \"\(arguments.first ?? "")\"; upgrade it")
         }
@@ -77,7 +74,7 @@ package enum DatabaseTask: String {
         case .check:
             let problems = try DatabaseNeeds(try JSON(parsing: argument.utf8)).problems(in: server.directory)
             return JSON.object(["problems": JSON(strings: problems)]).text
-        case .undo: try undo(server, to: DatabaseSurvey(try JSON(parsing: argument.utf8)), systemd)
+        case .undo: try undo(server, to: DatabaseSurvey(try JSON(parsing: argument.utf8)), session)
         case .parse:
             do {
                 _ = try server.configured("port")
@@ -97,14 +94,19 @@ package enum DatabaseTask: String {
         case .stop:
             // Clients are still being served, and the checkpoint of the shutdown then has little to write.
             _ = try? server.connect().query("CHECKPOINT", within: .seconds(20))
-            if let unit = server.controllingUnit { systemd(["stop", "--no-block", unit]) }
+            if hasServiceManager(session), let unit = server.controllingUnit {
+                try systemctl(["stop", "--no-block", "--", unit])
+            }
             server.shutDownFast(within: .seconds(15))
             if server.postmaster != nil, try server.controlData().isShutDown { try server.stop(within: .zero) }
             return JSON.bool(server.postmaster == nil).text
         case .begin:
             try saveOriginals(server)
-            try disableAtBoot(server, systemd)
-            if !argument.isEmpty, !argument.hasPrefix("postgresql@") { systemd(["disable", "--", argument]) }
+            try setDebianStart("manual", server)
+            guard hasServiceManager(session) else { break }
+            try systemctl(["daemon-reload"])
+            let own = argument.isEmpty || argument.hasPrefix("postgresql@") ? [] : [argument]
+            for unit in try server.usualUnits() + own { try disableAtBoot(unit, alsoStop: false) }
         case .enlist:
             guard let record = ReplicationRecord(argument) else { throw databaseFailure("the record is invalid") }
             return JSON.object([
@@ -112,7 +114,11 @@ package enum DatabaseTask: String {
             ])
             .text
         case .rebuild: KeeperProcess(resource: argument, session).isRebuildRequested = true
-        case .release: try release(server, systemd)
+        case .release:
+            try release(server)
+            do { if hasServiceManager(session) { try startUsualUnits(of: server) } } catch {
+                return JSON.object(["problem": .string(error.message)]).text
+            }
         }
         return "{}"
     }
@@ -203,7 +209,7 @@ package enum DatabaseTask: String {
         }
     }
 
-    private static func undo(_ server: LocalServer, to before: DatabaseSurvey, _ systemd: ([String]) -> Void) throws {
+    private static func undo(_ server: LocalServer, to before: DatabaseSurvey, _ session: Session) throws {
         if server.postmaster == nil, !before.isStandby { try makeIndependent(server) }
         try server.directory.setLabel(nil)
         try server.user.acting {
@@ -216,26 +222,24 @@ package enum DatabaseTask: String {
         }
         _ = try PeerAccess.admit([], in: try server.configured("hba_file"), hasTLS: false, as: server.user)
         server.reload()
-        systemd(["daemon-reload"])
-        if let unit = before.unit, !unit.hasPrefix("postgresql@") { systemd(["enable", "--", unit]) }
-        guard before.isRunning, server.postmaster == nil else { return }
-        if let unit = before.unit { return systemd(["start", "--", unit]) }
-        try server.start(overrides: before.options, within: .seconds(40))
-    }
-
-    private static func disableAtBoot(_ server: LocalServer, _ systemd: ([String]) -> Void) throws {
-        if server.settings.debianInstance != nil {
-            try setDebianStart("manual", server, systemd)
-        } else {
-            for unit in try server.usualUnits() { systemd(["disable", unit]) }
+        // The database comes first: it must run again even if systemd refuses the rest.
+        if before.isRunning, server.postmaster == nil {
+            if let unit = before.unit {
+                try systemctl(["start", "--", unit])
+            } else {
+                try server.start(overrides: before.options, within: .seconds(40))
+            }
         }
+        guard hasServiceManager(session) else { return }
+        try systemctl(["daemon-reload"])
+        if let unit = before.unit, before.isUnitEnabled, try !isEnabled(unit: unit) { try enableAtBoot(unit) }
     }
 
     /// Debian's unit `postgresql` starts all databases of the host whose `start.conf` says so.
-    private static func setDebianStart(_ mode: String, _ server: LocalServer, _ systemd: ([String]) -> Void) throws {
+    private static func setDebianStart(_ mode: String, _ server: LocalServer) throws {
         let file = parentDirectory(of: server.settings.configFile) + "/start.conf"
-        if fileExists(file) { try server.user.acting { try File.replace(file, with: Array("\(mode)\n".utf8)) } }
-        systemd(["daemon-reload"])
+        guard server.settings.debianInstance != nil, fileExists(file) else { return }
+        try server.user.acting { try File.replace(file, with: Array("\(mode)\n".utf8)) }
     }
 
     private static func makeIndependent(_ server: LocalServer) throws {
@@ -253,15 +257,21 @@ package enum DatabaseTask: String {
         }
     }
 
-    private static func release(_ server: LocalServer, _ systemd: ([String]) -> Void) throws {
+    private static func release(_ server: LocalServer) throws {
         guard server.postmaster == nil else { throw databaseFailure("PostgreSQL is still running") }
         try makeIndependent(server)
         try server.user.acting { Directory.removeTree(server.originalsDirectory) }
+        try setDebianStart("auto", server)
+    }
+
+    private static func startUsualUnits(of server: LocalServer) throws(CommandFailure) {
         if let instance = server.settings.debianInstance {
-            try setDebianStart("auto", server, systemd)
-            systemd(["start", "postgresql@\(instance.release)-\(instance.name)"])
-        } else {
-            for unit in try server.usualUnits() { systemd(["enable", "--now", unit]) }
+            try systemctl(["daemon-reload"])
+            try systemctl(["start", "postgresql@\(instance.release)-\(instance.name)"])
+        }
+        for unit in try server.usualUnits() {
+            try enableAtBoot(unit)
+            try systemctl(["start", unit])
         }
     }
 

@@ -50,7 +50,10 @@ package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
     session.facilities.interruptions.hold()
     defer { session.facilities.interruptions.release() }
     let last = try stopAndDelete(database, addresses: addresses, session)
-    do { try DatabaseTask.release.run(on: last, database.parameters, nil, session) } catch {
+    do {
+        let answer = try DatabaseTask.release.run(on: last, database.parameters, nil, session)
+        if let problem = answer["problem"]?.string { session.console.warning("\(last): \(problem)") }
+    } catch {
         throw CommandFailure(
             error.code, error.message,
             advice: "The resources were deleted, and PostgreSQL is stopped. \(last) has the latest commits.")
