@@ -5,6 +5,7 @@ import shutil
 import time
 
 import summary
+from harness import final_check
 from harness.cgroup import ControlGroup
 from harness.sandbox import run_in_sandbox
 from report import FAILED, FLAKY, PASSED, report
@@ -60,7 +61,9 @@ class Campaign:
         status = FAILED
         try:
             # The nodes' disks are kept in memory, so that the test does not wear out a real one.
-            status = run_in_sandbox(lambda: live(workspace), tmpfs=workspace.disks)
+            status = run_in_sandbox(lambda: live(workspace), tmpfs=workspace.disks, logs=workspace.directory)
+            if status == final_check.FAILED:
+                print(f"Logs are in {workspace.directory}.", flush=True)
         finally:
             if os.path.exists(f"{workspace.directory}/rounds"):
                 with open(f"{workspace.directory}/rounds", encoding="utf-8") as rounds:

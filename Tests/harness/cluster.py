@@ -9,7 +9,7 @@ import shutil
 import subprocess
 import threading
 
-from harness import corosync_conf, read_file, run, wait_until, write_file
+from harness import corosync_conf, final_check, read_file, run, wait_until, write_file
 from harness.network import Network
 from harness.node import Container
 from harness.sbd import SBD
@@ -20,7 +20,7 @@ _numbers = itertools.count(1)
 
 
 class Cluster:
-    """A context manager that powers on the nodes n1, n2, and so on, and removes everything at the end. Use it inside a sandbox.
+    """A context manager that powers on the nodes n1, n2, and so on, and removes everything after the final check. Use it inside a sandbox.
 
     `settings` go into corosync.conf, `cib` is the initial CIB, `environment` is that of the daemons and /etc/default/pacemaker, and
     `sbd` is None, "disk" or "diskless". `outsiders` names further machines on the network, which are not cluster nodes and get the next
@@ -70,14 +70,17 @@ class Cluster:
     def __exit__(self, *_):
         self._is_closed = True
         self._power_switch.join()
-        for name in self.nodes:
-            self.power_off(name)
-        for machine in self.outsiders.values():
-            machine.power_off()
-        if self._sbd:
-            self._sbd.close()
-        self.network.remove()
-        shutil.rmtree(self.directory, ignore_errors=True)
+        try:
+            final_check.require(self.directory, owns=lambda pid: any(pid in node.pids() for node in self.nodes.values()))
+        finally:
+            for name in self.nodes:
+                self.power_off(name)
+            for machine in self.outsiders.values():
+                machine.power_off()
+            if self._sbd:
+                self._sbd.close()
+            self.network.remove()
+            shutil.rmtree(self.directory, ignore_errors=True)
 
     # Power.
 

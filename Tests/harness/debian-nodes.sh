@@ -21,9 +21,12 @@ disks=$scratch/disks
 mkdir "$disks"
 mount -t tmpfs tmpfs "$disks"
 remove_nodes() {
+    local status=0
     cd /
+    clusterctl check || status=$?
     umount --recursive --lazy "$disks"
     clean_up
+    [ $status = 0 ] || exit $status
 }
 trap remove_nodes EXIT
 

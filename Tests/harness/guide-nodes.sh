@@ -68,7 +68,7 @@ create_cluster() {
 common_event() {
     case $1 in
     "power off "*) machine_off "${1##* }" ;;
-    "new disk for "*) rm -rf "${scratch:?}/${1##* }" ;;
+    "new disk for "*) clusterctl check && rm -rf "${scratch:?}/${1##* }" ;;
     "power on "*) machine_on "${1##* }" ;;
     "both online") wait_for 60 "both nodes" online alpha "alpha beta" ;;
     "prints "*) grep -qE -- "${1#prints }" "$scratch/output" || fail "the output lacks '${1#prints }': $(cat "$scratch/output")" ;;

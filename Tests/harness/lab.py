@@ -6,7 +6,7 @@ import threading
 import time
 from xml.etree import ElementTree
 
-from harness import bmc, cgroup, read_file, wait_until, write_file
+from harness import bmc, cgroup, final_check, read_file, wait_until, write_file
 from harness.client import Client
 from harness.network import Network
 from harness.node import Container, Node
@@ -78,6 +78,7 @@ class Host(Container):
         """Powers the host off, discards everything that it has written to its disk, and powers it on."""
         with self._power:
             self.power_off()
+            final_check.require(self.directory, owns=lambda pid: False)
             for place in ("usr", "etc", "var"):
                 shutil.rmtree(f"{self.directory}/{place}")
             self.power_on()

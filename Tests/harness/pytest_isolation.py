@@ -9,7 +9,6 @@ import os
 import re
 import shutil
 import signal
-import subprocess
 import tempfile
 import time
 from pathlib import Path
@@ -62,7 +61,6 @@ def pytest_runtest_protocol(item):
     shutil.rmtree(item.log_directory, ignore_errors=True)
     item.log_directory.mkdir()
     reports = _run_isolated(item) if os.geteuid() == 0 else runtestprotocol(item, log=False)
-    _fail_if_invariant_was_violated(item, reports)
     for report in reports:
         if report.failed:
             if lines := read_file(item.log_directory / "output.log").splitlines():
@@ -80,17 +78,6 @@ def pytest_runtest_setup(item):
         pytest.skip("network namespaces require root")
 
 
-def _fail_if_invariant_was_violated(item, reports):
-    """A daemon only logs a violation, so this searches every log and journal that the test has left."""
-    words = ["grep", "--recursive", "--text", "--only-matching", "--include=*.log", "--include=*.journal", "invariant violated at [[:print:]]*"]
-    found = subprocess.run([*words, item.log_directory], capture_output=True, text=True, errors="replace", env=os.environ | {"LC_ALL": "C"}).stdout
-    if found:
-        report = next((report for report in reports if report.when == "call"), reports[0])
-        if not report.failed:
-            report.outcome, report.longrepr = "failed", "A daemon has violated an invariant."
-        report.sections.append(("invariant violations", "\n".join(found.splitlines()[:20])))
-
-
 def _run_isolated(item):
     """Returns the test's reports, or that of a failure if its process died or had to be killed."""
     config, file, begin = item.config, item.log_directory / "reports.json", time.monotonic()
@@ -103,10 +90,17 @@ def _run_isolated(item):
         file.write_text(json.dumps([config.hook.pytest_report_to_serializable(config=config, report=report) for report in reports]))
 
     status = run_in_sandbox(work, allows_reboot=True, tmp=item.log_directory / "tmp", limit=timeout and timeout.timeout + GRACE_PERIOD)
-    with contextlib.suppress(FileNotFoundError):
-        return [_restore(config, report) for report in json.loads(file.read_text())]
-    # Otherwise, what the test has printed would be reported for the next one.
+    # Otherwise, what the sandbox has printed would be reported for the next test.
     output = "".join(config.pluginmanager.get_plugin("capturemanager").read_global_capture())
+    if file.exists():
+        reports = [_restore(config, report) for report in json.loads(file.read_text())]
+        if status != 0:
+            report = next((report for report in reports if report.when == "call"), reports[0])
+            if report.failed:
+                report.sections.append(("final check", output))
+            else:
+                report.outcome, report.longrepr = "failed", output or f"The test's sandbox exited with status {status}."
+        return reports
     problem = f"The test's process exited with status {status}.\n{output}"
     return [pytest.TestReport(item.nodeid, item.location, {}, outcome, text, when, duration=duration)
             for when, outcome, text, duration in (("call", "failed", problem, time.monotonic() - begin), ("teardown", "passed", None, 0))]

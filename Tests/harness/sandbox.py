@@ -10,7 +10,7 @@ import sys
 import tempfile
 import traceback
 
-from harness import BINARIES, REPOSITORY, cgroup, freeze_guard, read_file, run, write_file
+from harness import BINARIES, REPOSITORY, cgroup, final_check, freeze_guard, read_file, run, write_file
 
 LIBC = ctypes.CDLL(None, use_errno=True)
 CLONE_NEWNS, CLONE_NEWCGROUP, CLONE_NEWIPC, CLONE_NEWPID, CLONE_NEWNET = 0x00020000, 0x02000000, 0x08000000, 0x20000000, 0x40000000
@@ -20,13 +20,15 @@ CAP_SYS_BOOT, CAP_SYS_TIME = 22, 25
 HOST_NETWORK = "/run/host-network"
 
 
-def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None):
+def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None, logs=None):
     """Calls `work()` in a process with its own network, mounts and process IDs, and returns its result as an exit status.
 
     The directory `tmpfs` is backed by memory. With `allows_reboot`, containers may call reboot(2), which only ends the container.
     After `limit` seconds, everything in the sandbox is killed, and the status is 124.
 
     With `tmp`, the sandbox stands in for a whole host: that directory is its /tmp, and it also has its own /dev/shm, cgroups and loopback.
+
+    The work ends with the final check, which searches the directory `logs` (default: `tmp`). If that fails, the status is `final_check.FAILED`.
     """
     group = tmp and tempfile.mkdtemp(prefix="lockstep-test.", dir=cgroup.systemd_hierarchy())
     # This may be within another sandbox.
@@ -39,13 +41,23 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None):
         for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM):
             signal.signal(number, signal.SIG_DFL)
         _protect_host(allows_reboot)
+        if tmp:
+            os.mkdir(tmp)
+        # The new /tmp may hide this directory, and has mounts that must not be searched.
+        searched = [f"/proc/{os.getpid()}/fd/{os.open(logs or tmp, os.O_PATH)}"] if logs or tmp else []
         if tmpfs:
             run("mount", "-t", "tmpfs", "tmpfs", tmpfs)
         if tmp:
             _replace_cgroups(group)
             _replace_temporary_directories(tmp)
             _set_up_network(host_network, resolver)
-        return work() or 0
+        try:
+            status = work() or 0
+            final_check.require(*searched)
+        except final_check.Failure as failure:
+            print(failure)
+            return final_check.FAILED
+        return status
 
     sys.stdout.flush()
     guard = os.fork()
@@ -67,14 +79,15 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None):
 def result_from_sandbox(work, name):
     """Calls `work()` in a sandbox that stands in for a whole host.
 
-    Returns its result, which must be JSON, or None if it failed, and a directory with what it left in /tmp, apart from /tmp/lab.
+    Returns its result, which must be JSON, or None if it or the final check failed, and a directory with what it left in /tmp,
+    apart from /tmp/lab.
     """
     directory = tempfile.mkdtemp(prefix=f"lockstep-{name}.")
     try:
-        run_in_sandbox(lambda: write_file("/tmp/result.json", json.dumps(work())), allows_reboot=True, tmp=f"{directory}/logs")
+        status = run_in_sandbox(lambda: write_file("/tmp/result.json", json.dumps(work())), allows_reboot=True, tmp=f"{directory}/logs")
     finally:
         shutil.rmtree(f"{directory}/logs/lab", ignore_errors=True)
-    return json.loads(read_file(f"{directory}/logs/result.json") or "null"), directory
+    return json.loads(read_file(f"{directory}/logs/result.json")) if status == 0 else None, directory
 
 
 @contextlib.contextmanager
@@ -157,7 +170,6 @@ def _replace_temporary_directories(tmp):
     """The checkout, and directories that LOCKSTEP_ variables name, stay visible even if they are below /tmp."""
     needed = {REPOSITORY, BINARIES, *(value for name, value in os.environ.items() if name.startswith("LOCKSTEP_"))}
     hidden = {path: os.open(path, os.O_PATH) for path in sorted(needed) if path.startswith("/tmp/") and os.path.isdir(path)}
-    os.mkdir(tmp)
     os.chmod(tmp, 0o1777)
     run("mount", "--bind", tmp, "/tmp")
     for path, descriptor in hidden.items():

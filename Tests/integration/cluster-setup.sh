@@ -102,6 +102,7 @@ same_lists alpha beta
 online alpha "alpha beta" || fail "the pair is not alone: $(crm alpha status)"
 
 # 6. A successor with the name of the dead one, and the removed node, which gives up what it had.
+clusterctl check
 rm -rf "$scratch/gamma"
 join=$(crm beta cluster invite --quiet)
 # Its power fails at any moment of that; whatever is done by then, one more command brings it in.

@@ -60,7 +60,7 @@ power_off() { clusterctl kill "$1"; }
 is_quorate() { in_node "${1:-n1}" corosync-quorumtool -s 2>/dev/null | grep -q '^Quorate: *Yes'; }
 
 clean_up() {
-    clusterctl destroy
+    clusterctl destroy || exit
     # pytest gives each test its own /tmp, and keeps it if the test has failed.
     [ -e "$host_network" ] || rm -rf "$scratch"
 }

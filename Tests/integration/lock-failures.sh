@@ -126,6 +126,7 @@ test_cluster() {
     nodes=("$@") step="$# nodes, start"
     local node round settings=("totem.token=${TOKEN_TIMEOUT:-500}" totem.token_coefficient=0 quorum.wait_for_all=1)
     for node; do settings+=("$node=10.97.0.${node#n}"); done
+    clusterctl check
     rm -rf "$scratch"/n?
     forget "$scratch/activity"
     write_configuration "${settings[@]}" "quorum.two_node=$(($# == 2))" "lockstep.fence_agents=$scratch/agents"

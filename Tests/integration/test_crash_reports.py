@@ -2,6 +2,7 @@
 import re
 import signal
 
+from harness import final_check
 from harness.lab import eventually
 
 # Sends a signal to the thread that has a name.
@@ -12,6 +13,7 @@ REPORT = "/var/lib/lockstep/crash-daemon.txt"
 
 
 def crash(host, thread, number=signal.SIGILL):
+    final_check.expect(rf'thread "{thread}" crashed with {number.name}|status=\d+/{number.name[3:]}')
     host.sh(SIGNAL_THREAD.format(name=thread, number=int(number)))
 
 

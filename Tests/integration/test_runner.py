@@ -1,11 +1,13 @@
 """The test runner itself: it must not let a test that failed, hung or never ran count as passed."""
 import os
+import shutil
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
-from harness import REPOSITORY, run, write_file
+from harness import BINARIES, REPOSITORY, run, write_file
 
 PLUGINS = [word for name in ("scripts", "isolation", "selection") for word in ("-p", f"harness.pytest_{name}")]
 FAILURES = {
@@ -16,6 +18,10 @@ FAILURES = {
     "test_empty.py": ("def check(): pass", "contains no test"),
     "test_crashing.py": ("import os\ndef test():\n    print('last words', flush=True)\n    os._exit(0)", "last words"),
     "violating.sh": ("echo 'error: invariant' 'violated at A.swift:1: two owners' >/tmp/daemon.log", "A.swift:1: two owners"),
+    "crashed.sh": ("echo 'lockstepd: thread \"manager\" crashed' 'with SIGILL' >/tmp/crash-daemon.txt", "crashed with SIGILL"),
+    "test_leftover.py": ("import os, subprocess\ndef test():\n"
+                         "    os.symlink('/bin/sleep', '/tmp/lockstep-sched')\n    subprocess.Popen(['/tmp/lockstep-sched', '600'])",
+                         "has outlived its daemon"),
     "unknown.sh": (None, "there is no test"),
 }
 
@@ -33,3 +39,20 @@ def test_run_fails_and_says_why(name):
         env=os.environ | {"CI": "true", "PYTHONPATH": f"{REPOSITORY}/Tests", "LOCKSTEP_TEST_LOGS": "/mnt/logs"})
     assert result.returncode != 0
     assert reason in result.stdout + result.stderr
+
+
+@pytest.mark.parametrize("command", [
+    pytest.param("Tests/scenarios/run attributes", id="scenario"),
+    pytest.param("Tests/chaos/run --scenario fence-on-request", id="chaos"),
+    pytest.param("Tests/stock_agents/run redis", id="stock-agents")])
+def test_violated_invariant_fails_the_run(command):
+    os.mkdir("/tmp/bin")
+    for name in ("lockstep", "lockstepd"):
+        shutil.copy(f"{BINARIES}/{name}", "/tmp/bin")
+    # This daemon works as usual, but logs a violation in place of another message.
+    daemon, old, new = Path("/tmp/bin/lockstepd"), b"this partition has quorum: ", b"invariant violated at A:1: "
+    assert old in (program := daemon.read_bytes()) and len(old) == len(new)
+    daemon.write_bytes(program.replace(old, new))
+    result = subprocess.run(command.split(), cwd=REPOSITORY, env=os.environ | {"LOCKSTEP_BIN": "/tmp/bin"}, capture_output=True, text=True)
+    output = result.stdout + result.stderr
+    assert result.returncode == 1 and "The final check of the cluster has failed" in output and new.decode() in output, output

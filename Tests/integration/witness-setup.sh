@@ -95,7 +95,7 @@ says ok "no longer uses the witness" fencing remove witness --yes
 on n1 --wait configure location only d resource-discovery=exclusive 100: n2
 says ok "both nodes use the witness" fencing setup witness $third
 node=n2
-wipe_n1() { clusterctl kill n1 && rm -r "$scratch"/n1/{etc/*,var}; }
+wipe_n1() { clusterctl kill n1 && clusterctl check && rm -r "$scratch"/n1/{etc/*,var}; }
 join_n1() {
     local invitation
     invitation=$(in_node n2 lockstep --root "$scratch/n2" cluster invite --quiet)

@@ -180,7 +180,7 @@ def run_on_pair(work, binaries, set_up, keeps):
 
     result, logs = result_from_sandbox(in_sandbox, "week")
     if result is None:
-        sys.exit(f"The run did not finish. Logs are in {logs}.")
+        sys.exit(f"The run did not finish, or failed the final check. Logs are in {logs}.")
     if keeps(result):
         print(f"Logs are in {logs}.", flush=True)
     else:

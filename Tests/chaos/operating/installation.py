@@ -11,7 +11,7 @@ import threading
 import time
 
 import api
-from harness import read_file, run, write_file
+from harness import final_check, read_file, run, write_file
 from harness.lab import SERVICE_ADDRESS, Lab
 from harness.watchdog import Watchdog
 from host_load import HostLoad
@@ -27,8 +27,8 @@ OUTSIDERS = {"witness": ["w"], "remote": [layer.REMOTE]}
 WATCHDOG_SECTION = "resources {\n    watchdog_device: /dev/watchdog\n    watchdog_timeout: 4\n    watchdog_fencing: yes\n}\n"
 # What the operator never types.
 FORBIDDEN = re.compile(r"\bforce\b| -[fF]\b|(stonith|fencing)-enabled|startup-fencing")
-# What no daemon may log. systemd adds the second message; see layer.py.
-ALARMS = re.compile(r"invariant violated|the daemon ended: \w+ (SEGV|ILL|TRAP|BUS|FPE|ABRT)")
+# What no daemon may log. Finding it at once ends the run near its cause. systemd adds the last message; see layer.py.
+ALARMS = re.compile(final_check.ALARM + r"|the daemon ended: \w+ (SEGV|ILL|TRAP|BUS|FPE|ABRT)")
 # After this many seconds, the operator interrupts a command.
 PATIENCE = 30
 SOCKET = "/run/lockstep/lockstep.sock"

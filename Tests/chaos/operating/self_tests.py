@@ -3,7 +3,7 @@ import re
 import signal
 import time
 
-from harness import wait_until
+from harness import final_check, wait_until
 from harness.lab import SERVICE_ADDRESS
 from harness.node import send_signal
 from operating import commands, drills, faults, layer, processes, repair
@@ -45,11 +45,13 @@ def lost_change(installation):
 
 
 def logged_invariant(installation):
+    final_check.expect("a test")
     installation.hosts[0].sh("echo 'error: invariant violated at Totem/Ring.swift:1: a test' >/run/lab/n1/log")
     return "invariant violated"
 
 
 def crashed_daemon(installation):
+    final_check.expect("ILL")
     for host in installation.hosts:
         send_signal(faults.daemons(host), signal.SIGILL)
     return "the daemon ended"
