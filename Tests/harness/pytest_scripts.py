@@ -1,6 +1,6 @@
 """A pytest plugin that collects each shell script in Tests/integration as one test.
 
-A script passes with exit status 0, and is skipped with 75. A line of output that begins with "flaky:" reports that it needed a second try.
+A script passes with exit status 0, and is skipped with 75. A line of output that begins with "flaky:" reports a timeout on an overloaded host.
 A comment such as `# pytest: long timeout=3600` gives it markers.
 """
 import re

@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2034
 # Shared by all integration tests: a scratch directory, nodes (through Tests/harness/clusterctl), polling, and cleanup.
 #
-# A test is a script that sources this file and exits 0 on success. `skip REASON` ends it as skipped. A test that passed only on a second
-# try calls `flaky REASON`. Write new tests in Python instead; see docs/development/testing.md.
+# A test is a script that sources this file and exits 0 on success. `skip REASON` ends it as skipped. A test that excuses a timeout calls
+# `flaky REASON`; a wrong result is never excused. Write new tests in Python instead; see docs/development/testing.md.
 
 set -eu
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -23,7 +23,16 @@ skip() {
     exit 75
 }
 
-flaky() { echo "flaky: $*"; }
+# The microseconds since boot in which some process has waited for a CPU. Without pressure stall information, that is always 0.
+cpu_pressure() { sed -n 's/^some .*total=//p' /proc/pressure/cpu 2>/dev/null || echo 0; }
+pressure_at_start=$(cpu_pressure)
+
+# flaky REASON: fails the test, unless processes have waited for a CPU for most of its time.
+flaky() {
+    local percent=$((($(cpu_pressure) - pressure_at_start) / (SECONDS + 1) / 10000))
+    [ "$percent" -gt 50 ] || fail "$*"
+    echo "flaky: $* (processes waited for a CPU $percent% of the time)"
+}
 
 fail() {
     echo "failed: $*" >&2

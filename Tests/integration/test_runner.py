@@ -41,6 +41,15 @@ def test_run_fails_and_says_why(name):
     assert reason in result.stdout + result.stderr
 
 
+def test_scenario_that_is_wrong_once_fails_the_suite():
+    for name in ("scenarios.sh", "library.sh"):
+        write_file(f"/tmp/top/Tests/integration/{name}", Path(f"{REPOSITORY}/Tests/integration/{name}").read_text())
+    os.symlink(f"{REPOSITORY}/Tests/harness", "/tmp/top/Tests/harness")
+    write_file("/tmp/top/Tests/scenarios/run", "#!/bin/sh\n! mkdir /tmp/tried || { echo 'DIFFERS runs-twice'; exit 1; }\n")
+    os.chmod("/tmp/top/Tests/scenarios/run", 0o755)
+    assert subprocess.call(["bash", "/tmp/top/Tests/integration/scenarios.sh"]) == 1
+
+
 @pytest.mark.parametrize("command", [
     pytest.param("Tests/scenarios/run attributes", id="scenario"),
     pytest.param("Tests/chaos/run --scenario fence-on-request", id="chaos"),

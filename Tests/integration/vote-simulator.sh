@@ -42,18 +42,17 @@ compare() {
     # Corosync does not accept a longer name.
     configuration "$2" "$3" "$4" >c.conf
     # Its nodes may be slow on a busy machine, and then it shows what they had decided before; seldom it crashes.
+    # So it gets more tries, but Lockstep's first answer is the one that counts.
     for settling in 0.4 1 2; do
         commands "${@:5}" | tee >("$bin/lockstep" corosync-vqsim -c c.conf >ours 2>complaints) |
             corosync-vqsim -c c.conf >theirs 2>>complaints || echo "corosync-vqsim ended with status $?" >>complaints
         wait_for 5 "the end of $1" grep -q 'vqsim> exit' ours
-        shown ours >ours.shown
+        [ -e ours.shown ] || shown ours >ours.shown
         shown theirs >theirs.shown
         if grep -q 'q=1' ours.shown && diff -u theirs.shown ours.shown >difference; then
             touch equal
-            [ ! -e mismatch ] || flaky "$1 matched Debian's corosync-vqsim only on a later try"
             return
         fi
-        touch mismatch
     done
 }
 
