@@ -266,15 +266,16 @@ let tools = [
         [
             "Agents", "APIClient", "APIMessages", "Applications", "Basics", "CIB", "CIBReading", "CommandSession",
             "CorosyncConf", "CRMShell", "CRMSyntax", "Fencing", "Incidents", "JSONText", "Linux", "NetworkConditions",
-            "PacemakerTools", "Scheduler", "Setup", "StateStorage", "Supervision", "ToolSupport", "WebUI", "XMLTree",
+            "PacemakerTools", "Scheduler", "ServiceSetup", "Setup", "StateStorage", "Supervision", "ToolSupport",
+            "WebUI", "XMLTree",
         ], resources: ["Golden"]),
     library(
         "CRMShell",
         [
             "AccessControl", "Agents", "AISCommands", "APIClient", "APIMessages", "Applications", "Basics", "CIB",
             "CommandSession", "CorosyncConf", "CorosyncIPC", "CReadline", "CRMCommands", "CRMSyntax", "JSONText",
-            "Linux", "Notifications", "PacemakerTools", "ProcessSupervision", "Setup", "Supervision", "ToolSupport",
-            "WebUI",
+            "Linux", "Notifications", "PacemakerTools", "ProcessSupervision", "Scheduler", "ServiceSetup", "Setup",
+            "Supervision", "ToolSupport", "WebUI",
         ]),
     library("CRMSyntax", ["Basics", "CIB", "CIBReading", "ToolSupport", "XMLTree"]),
     library(
@@ -315,14 +316,21 @@ let tools = [
             "Supervision",
         ]),
     library(
+        "ServiceSetup",
+        [
+            "Agents", "APIClient", "APIMessages", "Applications", "Basics", "CIB", "CIBReading", "CommandSession",
+            "CorosyncConf", "CRMCommands", "CRMSyntax", "JSONText", "Linux", "PostgreSQLAgent", "PostgreSQLRules",
+            "ResourceHost", "Scheduler", "ToolSupport", "XMLTree",
+        ]),
+    tests("ServiceSetup", ["CIBReading", "PostgreSQLAgent", "ToolSupport"]),
+    library(
         "Setup",
         [
-            "Agents", "APIClient", "APIMessages", "Applications", "Basics", "CIB", "CIBReading", "CLinux",
-            "CommandSession", "CorosyncConf", "CRMCommands", "CRMSyntax", "Fencing", "Incidents", "JSONText", "Linux",
-            "NetworkConditions", "PacemakerTools", "PostgreSQLAgent", "PostgreSQLRules", "ResourceHost", "Scheduler",
-            "StateStorage", "TLSSessions", "ToolSupport", "TransitionGraph", "XMLTree",
+            "Agents", "APIMessages", "Basics", "CIB", "CIBReading", "CLinux", "CommandSession", "CorosyncConf",
+            "CRMCommands", "CRMSyntax", "Fencing", "Incidents", "JSONText", "Linux", "NetworkConditions",
+            "PostgreSQLAgent", "PostgreSQLRules", "Scheduler", "StateStorage", "TLSSessions", "ToolSupport",
+            "TransitionGraph", "XMLTree",
         ]),
-    tests("Setup", ["CIBReading", "PostgreSQLAgent", "ToolSupport"]),
     library(
         "SimulateCommand",
         [
@@ -342,7 +350,7 @@ let tools = [
             "AccessControl", "Agents", "APIClient", "APIMessages", "Applications", "Basics", "CIB", "CIBReading",
             "CLinux", "CMicroHTTPD", "CommandSession", "CorosyncConf", "CPAM", "CRMCommands", "CRMSyntax", "CWebPage",
             "Explanation", "Incidents", "JSONText", "Linux", "LocalIPC", "NetworkConditions", "PostgreSQLAgent",
-            "PostgreSQLRules", "Scheduler", "Setup", "TLSSessions", "ToolSupport", "XMLTree",
+            "PostgreSQLRules", "Scheduler", "ServiceSetup", "TLSSessions", "ToolSupport", "XMLTree",
         ], resources: ["Page"]),
     tests("WebUI", ["JSONText"]),
     cLibrary("CMicroHTTPD", ["CLateLibraries"]),

@@ -4,6 +4,7 @@ internal import Applications
 internal import CRMCommands
 package import CommandSession
 internal import Notifications
+internal import ServiceSetup
 internal import Setup
 internal import WebUI
 

@@ -1,15 +1,14 @@
-package import Agents
+internal import Agents
 internal import Basics
 internal import CIB
 internal import CIBReading
 internal import CRMCommands
 internal import CRMSyntax
-package import CommandSession
+internal import CommandSession
 internal import CorosyncConf
 internal import Scheduler
-internal import StateStorage
-package import ToolSupport
-package import XMLTree
+internal import ToolSupport
+internal import XMLTree
 
 /// The `crm_resource` options that run an agent directly on this node, bypassing the cluster. They are used for
 /// debugging, and by front ends to validate parameters.
@@ -171,39 +170,6 @@ func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ a
         operation.timeout = timeout
     }
     try operation.run(agent, of: id, parameters, session, arguments)
-}
-
-/// Returns a primitive's agent and its parameters, with this node's secrets substituted.
-package func agentWithParameters(
-    of primitive: XMLElement, _ session: Session
-) throws(CommandFailure) -> (AgentReference, [(name: String, value: String)]) {
-    let draft = ConfigurationDraft(try session.connection().document())
-    let sources = [primitive] + [primitive["template"].flatMap { draft.resource($0) }].compactMap(\.self)
-    let id = primitive.id ?? ""
-    guard let agent = sources.lazy.compactMap(AgentReference.init(of:)).first else {
-        throw CommandFailure(.configuration, "resource \(id) has no agent")
-    }
-    let secrets = SecretDirectory(path: NodeDirectory(root: session.root).secrets)
-    var known: Set<String> = []
-    var parameters: [(name: String, value: String)] = []
-    for value in sources.flatMap({ $0.values(in: "instance_attributes") }) where known.insert(value.name).inserted {
-        let isSecret = value.value == Secret.placeholder
-        parameters.append(
-            (value.name, isSecret ? secrets.value(of: value.name, ofResource: id) ?? "" : value.value))
-    }
-    return (agent, parameters)
-}
-
-/// Returns the `OCF_…` environment variables that pass a resource's name, parameters, timeout and interval to an agent
-/// that is run outside the cluster.
-package func operationVariables(
-    of resource: String, _ parameters: [(name: String, value: String)], timeout: Duration = .seconds(20),
-    interval: Duration = .zero
-) -> [(name: String, value: String)] {
-    [
-        ("OCF_RESOURCE_INSTANCE", resource), ("OCF_RESKEY_CRM_meta_timeout", String(timeout.milliseconds)),
-        ("OCF_RESKEY_CRM_meta_interval", String(interval.milliseconds)),
-    ] + parameters.map { ("OCF_RESKEY_" + $0.name, $0.value) }
 }
 
 /// Throws if the cluster is running a clone instance on this node, because the forced operation would interfere with

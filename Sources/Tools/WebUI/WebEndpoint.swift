@@ -7,7 +7,7 @@ internal import CRMSyntax
 internal import CommandSession
 internal import JSONText
 internal import Scheduler
-internal import Setup
+internal import ServiceSetup
 internal import ToolSupport
 internal import XMLTree
 

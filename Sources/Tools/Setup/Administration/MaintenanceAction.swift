@@ -3,7 +3,6 @@ internal import Basics
 internal import CRMCommands
 internal import CRMSyntax
 internal import CommandSession
-internal import PacemakerTools
 internal import Scheduler
 internal import ToolSupport
 internal import XMLTree

@@ -1,6 +1,7 @@
 internal import Basics
 internal import JSONText
 internal import TLSSessions
+internal import ToolSupport
 
 /// A blocking TLS connection between two hosts that share a secret, carrying one JSON message per line. All calls have
 /// timeouts.
@@ -62,17 +63,6 @@ final class JoinConnection {
             guard received.count <= Self.limit else { throw JoinConnectionError("the received message is too large") }
         }
     }
-}
-
-/// A deadline on the monotonic clock.
-package struct WaitDeadline {
-    private let end: ContinuousClock.Instant
-
-    package init(_ limit: Duration) { end = ContinuousClock.now + limit }
-
-    package var isOver: Bool { ContinuousClock.now >= end }
-    /// The time remaining.
-    package var rest: Duration { max(.zero, ContinuousClock.now.duration(to: end)) }
 }
 
 /// An error on a join connection.

@@ -1,10 +1,13 @@
 internal import APIMessages
 internal import Basics
+internal import CIBReading
 internal import CRMCommands
 internal import CommandSession
 internal import CorosyncConf
 internal import Fencing
 internal import Glibc
+internal import PostgreSQLAgent
+internal import PostgreSQLRules
 internal import ToolSupport
 
 /// `cluster remove`: permanently removes a node.
@@ -155,4 +158,18 @@ private func discardConfiguration(_ session: Session) throws(CommandFailure) {
     }
     for backup in try clearPacemakerDirectory(of: directory) { session.console.note("kept a backup: \(backup)") }
     for file in files { session.console.note("kept a backup: \(try moveToBackup(file))") }
+}
+
+/// Refuses to remove a node for good while it alone has every commit of a database. With `--force`, it only warns.
+private func requireOtherCopies(than node: String, _ session: Session) throws(CommandFailure) {
+    for database in try DatabaseOverview.all(session) where database.state.facts.record?.holders == [node] {
+        let problem = "only \(node) has every commit of \(database.id), which would stay down without it"
+        guard session.options.forces else {
+            throw CommandFailure(
+                .unsafe, "cannot remove \(node): \(problem)",
+                advice: "Wait until a standby is synchronous; see: \(session.programName) postgresql status. "
+                    + "If \(node) is gone for good, use --force.")
+        }
+        session.console.warning(problem)
+    }
 }

@@ -8,7 +8,7 @@ internal import CRMCommands
 internal import CRMSyntax
 internal import CommandSession
 internal import JSONText
-internal import Setup
+internal import ServiceSetup
 internal import ToolSupport
 
 /// The form for `crm protect`, `crm unprotect` and `crm script run postgresql`. Each field is the option or parameter of

@@ -1,7 +1,7 @@
 internal import Basics
 internal import CRMSyntax
 internal import CommandSession
-internal import Setup
+internal import ServiceSetup
 internal import XMLTree
 
 /// The form for a template of `crm script`, which creates a service in a group with the resources that it needs.

@@ -1,6 +1,6 @@
 internal import CommandSession
 internal import Linux
-internal import Setup
+internal import ToolSupport
 internal import XMLTree
 
 /// Decides which accounts may use the web UI, and logs each decision. It runs in the privileged helper, and its methods

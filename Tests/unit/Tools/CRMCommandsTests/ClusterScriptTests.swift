@@ -2,7 +2,7 @@ import Basics
 import Testing
 import ToolSupport
 
-@testable import Setup
+@testable import ServiceSetup
 
 /// The expected results come from `crm script verify` in crmsh 4.4.1, apart from the address agent and the clones.
 @Suite struct ClusterScriptTests {

@@ -8,7 +8,7 @@ import XMLTree
 
 @testable import Applications
 @testable import CommandSession
-@testable import Setup
+@testable import ServiceSetup
 
 private let storage = ["primitive fs ocf:heartbeat:Filesystem params device=/dev/a directory=/srv fstype=ext4"]
 private let database = [

@@ -1,10 +1,10 @@
-package import CommandSession
+internal import CommandSession
 internal import PacemakerTools
 internal import Scheduler
 internal import ToolSupport
 
 /// `site …`: manages the tickets that decide which site runs shared resources.
-package let siteLevel = CommandLevel(
+let siteLevel = CommandLevel(
     "site", [], "Manage tickets for multi-site clusters",
     [
         Command(

@@ -3,7 +3,7 @@ import Testing
 import ToolSupport
 
 @testable import PostgreSQLAgent
-@testable import Setup
+@testable import ServiceSetup
 
 @Suite struct AdoptionTests {
     private func adoption(_ change: (_ own: inout DatabaseSurvey, _ other: inout DatabaseSurvey) -> Void) throws

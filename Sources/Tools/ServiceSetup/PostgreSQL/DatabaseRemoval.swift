@@ -2,17 +2,17 @@ internal import APIMessages
 internal import CIB
 internal import CIBReading
 internal import CRMSyntax
-package import CommandSession
+internal import CommandSession
 internal import JSONText
 internal import PostgreSQLAgent
 internal import PostgreSQLRules
-package import ToolSupport
+internal import ToolSupport
 internal import XMLTree
 
 /// Undoes `DatabaseSetup`: deletes the resources, and hands the primary back to systemd.
 ///
 /// - Returns: `false`, without doing anything, if `name` is not a database.
-package func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
+func removeDatabase(_ name: String, _ session: Session) throws -> Bool {
     guard let database = try DatabaseOverview.all(session).first(where: { $0.answers(to: name) }) else { return false }
     let (id, program) = (database.id, session.programName)
     guard let primary = database.primary?.name, !database.state.facts.isUnmanaged else {
@@ -93,20 +93,6 @@ func forgetDatabase(_ primitive: String, _ session: Session) throws(CommandFailu
     let record = XMLElement("cluster_property_set", ["id": ReplicationRecord.prefix + primitive])
     _ = try session.connection().change([.delete(record, in: .section(.clusterOptions))], expecting: nil)
     try session.connection().perform(.setSecret(resource: primitive, parameter: "password", value: nil))
-}
-
-/// Refuses to remove a node for good while it alone has every commit of a database. With `--force`, it only warns.
-package func requireOtherCopies(than node: String, _ session: Session) throws(CommandFailure) {
-    for database in try DatabaseOverview.all(session) where database.state.facts.record?.holders == [node] {
-        let problem = "only \(node) has every commit of \(database.id), which would stay down without it"
-        guard session.options.forces else {
-            throw CommandFailure(
-                .unsafe, "cannot remove \(node): \(problem)",
-                advice: "Wait until a standby is synchronous; see: \(session.programName) postgresql status. "
-                    + "If \(node) is gone for good, use --force.")
-        }
-        session.console.warning(problem)
-    }
 }
 
 extension XMLElement {
