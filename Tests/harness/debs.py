@@ -6,10 +6,10 @@ import subprocess
 import sys
 import tempfile
 
-from harness import REPOSITORY, run, skip
+from harness import run, skip
 from harness.sandbox import HOST_NETWORK
 
-CACHE = os.path.abspath(os.environ.get("LOCKSTEP_TREES") or f"{REPOSITORY}/.build/trees") + "/debs"
+CACHE = os.path.abspath(os.environ.get("LOCKSTEP_CACHE") or (os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")) + "/lockstep") + "/trees/debs"
 
 
 def fetch(name, version_of=None):
