@@ -39,6 +39,14 @@ func library(_ name: String, _ dependencies: [Target.Dependency] = [], resources
     .target(name: name, dependencies: dependencies, exclude: resources, swiftSettings: strict)
 }
 
+/// A library that spends its time waiting for nodes or people. Specializing the standard library would double the time to compile it.
+func coldLibrary(_ name: String, _ dependencies: [Target.Dependency], resources: [String] = []) -> Target {
+    let flags = ["-Osize", "-Xllvm", "-sil-disable-pass=generic-specializer"]
+    return .target(
+        name: name, dependencies: dependencies, exclude: resources,
+        swiftSettings: strict + [.unsafeFlags(flags, .when(configuration: .release))])
+}
+
 func program(_ name: String, _ dependencies: [Target.Dependency], linking: [LinkerSetting] = []) -> Target {
     .executableTarget(name: name, dependencies: dependencies, swiftSettings: strict, linkerSettings: linking)
 }
@@ -234,7 +242,7 @@ let tools = [
             "CRMSyntax", "JSONText", "Linux", "ProcessSupervision", "Scheduler", "ToolSupport", "XMLTree",
         ]),
     tests("AISCommands", ["AISClient", "AISServices", "Basics", "CommandSession", "JSONText", "ToolSupport"]),
-    library(
+    coldLibrary(
         "Applications",
         [
             "Agents", "APIMessages", "Basics", "CIB", "CIBReading", "CLinux", "CommandSession", "CorosyncConf",
@@ -278,7 +286,7 @@ let tools = [
             "Supervision", "ToolSupport", "WebUI",
         ]),
     library("CRMSyntax", ["Basics", "CIB", "CIBReading", "ToolSupport", "XMLTree"]),
-    library(
+    coldLibrary(
         "Demonstration",
         ["APIClient", "APIMessages", "Basics", "CorosyncConf", "HTTPMessages", "JSONText", "Linux", "ToolSupport"]),
     tests("Demonstration", ["APIClient", "JSONText"]),
@@ -288,7 +296,7 @@ let tools = [
             "Basics", "CommandSession", "CorosyncConf", "CorosyncIPC", "CorosyncTools", "CRMShell", "Demonstration",
             "Linux", "PacemakerTools", "SimulateCommand", "ToolSupport",
         ], linking: quickStart),
-    library(
+    coldLibrary(
         "Notifications",
         [
             "AccessControl", "Agents", "APIMessages", "Basics", "CIB", "CIBReading", "CommandSession", "CorosyncConf",
@@ -315,7 +323,7 @@ let tools = [
             "Agents", "Basics", "CLinux", "CorosyncConf", "CorosyncIPC", "CorosyncServices", "Linux", "ResourceHost",
             "Supervision",
         ]),
-    library(
+    coldLibrary(
         "ServiceSetup",
         [
             "Agents", "APIClient", "APIMessages", "Applications", "Basics", "CIB", "CIBReading", "CommandSession",
@@ -323,7 +331,7 @@ let tools = [
             "ResourceHost", "Scheduler", "ToolSupport", "XMLTree",
         ]),
     tests("ServiceSetup", ["CIBReading", "PostgreSQLAgent", "ToolSupport"]),
-    library(
+    coldLibrary(
         "Setup",
         [
             "Agents", "APIMessages", "Basics", "CIB", "CIBReading", "CLinux", "CommandSession", "CorosyncConf",
@@ -344,7 +352,7 @@ let tools = [
         "ToolSupport",
         ["Agents", "Basics", "CIB", "CIBReading", "JSONText", "Linux", "NetworkConditions", "Scheduler", "XMLTree"]),
     tests("ToolSupport", ["XMLTree"]),
-    library(
+    coldLibrary(
         "WebUI",
         [
             "AccessControl", "Agents", "APIClient", "APIMessages", "Applications", "Basics", "CIB", "CIBReading",
