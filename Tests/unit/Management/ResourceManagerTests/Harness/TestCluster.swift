@@ -23,10 +23,19 @@ final class TestCluster {
         var event: ResourceManagerNode.Event
     }
 
+    /// A debug build copies a whole `Node` for each look at it, and a resource manager is large.
+    private final class ManagerBox {
+        var manager: ResourceManagerNode?
+    }
+
     struct Node {
         var id: NodeID
         var startCount = 0
-        var manager: ResourceManagerNode?
+        var manager: ResourceManagerNode? {
+            get { box.manager }
+            _modify { yield &box.manager }
+        }
+        private let box = ManagerBox()
         var disk: CIBDocument?
         var lineage = CIBLineage.none
         var isDiskFrozen = false
@@ -39,6 +48,8 @@ final class TestCluster {
         var responses: [RequestID: ClientResponse] = [:]
         var secrets: [Secret] = []
         var reports: [String] = []
+
+        init(id: NodeID) { self.id = id }
     }
 
     /// What an agent does: exit code and duration, by node name, resource and operation; `nil`: the ordinary thing.
