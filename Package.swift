@@ -13,6 +13,9 @@ let strict: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
+/// Indexing C modules would fail in a test, because libxml2 and Foundation include different versions of ICU.
+let testSettings = strict + [.unsafeFlags(["-index-ignore-system-modules", "-index-ignore-clang-modules"])]
+
 /// Linker settings that make a program start quickly. See tools/link/tool.
 let quickStart: [LinkerSetting] = [
     .unsafeFlags(
@@ -59,8 +62,8 @@ func cLibrary(_ name: String, _ dependencies: [Target.Dependency] = []) -> Targe
 
 func tests(_ name: String, _ dependencies: [Target.Dependency] = [], resources: [String] = []) -> Target {
     .testTarget(
-        name: "\(name)Tests", dependencies: [.byName(name: name)] + dependencies, exclude: resources,
-        swiftSettings: strict)
+        name: "\(name)Tests", dependencies: [.byName(name: name), "TestSupport"] + dependencies, exclude: resources,
+        swiftSettings: testSettings)
 }
 
 /// Places a layer's targets in `Sources/NAME` and its tests in `Tests/unit/NAME`.
@@ -414,7 +417,13 @@ let package = Package(
         layer("Tools", tools),
         layer("Laboratory", laboratory),
         // Tests that check the source files against the project's coding rules.
-        [.testTarget(name: "SourceTests", path: "Tests/unit/SourceTests", swiftSettings: strict)],
+        [
+            .testTarget(
+                name: "SourceTests", dependencies: ["TestSupport"], path: "Tests/unit/SourceTests",
+                swiftSettings: testSettings)
+        ],
+        // What all tests share.
+        [.target(name: "TestSupport", path: "Tests/unit/TestSupport", swiftSettings: strict)],
         // Tests that need an optimized build. Swift Testing exists only as a shared library.
         [
             .executableTarget(
@@ -422,10 +431,10 @@ let package = Package(
                 dependencies: [
                     "Agents", "APIMessages", "Basics", "CIB", "CIBReading", "Executor", "Explanation", "Fencing",
                     "Kronosnet", "PacemakerServices", "PostgreSQLRules", "Replication", "ResourceManager", "Scheduler",
-                    "Simulation", "Totem", "TransitionGraph", "XMLTree", heap,
+                    "SchedulerFuzzing", "Simulation", "TestSupport", "Totem", "TransitionGraph", "XMLTree", heap,
                 ],
                 path: "Tests/slow", exclude: ["SchemaCoverage/CIBs"],
-                swiftSettings: strict + [.unsafeFlags(["-no-static-stdlib"])],
+                swiftSettings: testSettings + [.unsafeFlags(["-no-static-stdlib"])],
                 linkerSettings: [
                     .unsafeFlags(["-no-static-stdlib", "-L\(Context.packageDirectory)/tools/link/dynamic"])
                 ])

@@ -1,6 +1,7 @@
 import CIB
 import Foundation
 import ResourceManager
+import TestSupport
 import XMLTree
 
 /// Searches for a CIB in which a configuration item changes the cluster's behavior.
@@ -29,7 +30,7 @@ enum EffectSearch {
         Case("fenced", ObservedBehavior.troubles), Case("devices", ObservedBehavior.deviceCalls),
     ].compactMap { $0 }
 
-    private static let directory = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "CIBs")
+    private static let directory = URL(filePath: checkout + "/Tests/slow/SchemaCoverage/CIBs")
 
     private static func document(_ name: String) -> XMLElement? {
         (try? Data(contentsOf: directory.appending(path: name + ".xml"))).flatMap {

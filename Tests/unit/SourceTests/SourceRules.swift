@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// The project's coding rules that the compiler does not check.
@@ -43,8 +44,7 @@ import Testing
     }
 
     static let sources: [SourceFile] = {
-        let top = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent().deletingLastPathComponent().appending(path: "Sources")
+        let top = URL(filePath: checkout + "/Sources")
         guard let paths = FileManager.default.enumerator(atPath: top.path()) else { return [] }
         return paths.compactMap { $0 as? String }.filter { $0.hasSuffix(".swift") }.sorted().compactMap { path in
             guard let text = try? String(contentsOf: top.appending(path: path), encoding: .utf8),

@@ -2,6 +2,7 @@ import CRMShell
 import CommandSession
 import Linux
 import Simulation
+import TestSupport
 import Testing
 
 @Suite struct RandomOperatorTests {
@@ -52,7 +53,7 @@ import Testing
     }
 
     @Test func everyCommandIsGivenByTheOperatorOrExcludedWithAReason() throws {
-        let tests = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4).joined(separator: "/")
+        let tests = checkout + "/Tests"
         let readOnly = names(
             in: try File.readText("\(tests)/chaos/read-only-commands.txt").split(separator: "\n").map(String.init))
         let table = Set(

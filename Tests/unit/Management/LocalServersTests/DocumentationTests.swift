@@ -1,5 +1,6 @@
 import APIMessages
 import Glibc
+import TestSupport
 import Testing
 
 @testable import LocalServers
@@ -7,9 +8,7 @@ import Testing
 @Suite struct DocumentationTests {
     /// The paths of docs/local-api.yaml with their methods: a path is indented by two spaces, a method by four.
     private func documentedPlaces() throws -> [(method: String, path: String)] {
-        var root = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(5)
-        root += ["docs", "local-api.yaml"]
-        let file = try #require(fopen(root.joined(separator: "/"), "r"))
+        let file = try #require(fopen(checkout + "/docs/local-api.yaml", "r"))
         defer { fclose(file) }
         var places: [(String, String)] = []
         var path = ""

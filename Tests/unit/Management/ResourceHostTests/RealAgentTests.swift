@@ -5,6 +5,7 @@ import Fencing
 import Glibc
 import Linux
 import ResourceHost
+import TestSupport
 import Testing
 import XMLTree
 
@@ -24,8 +25,7 @@ private final class Node {
         _ = try #require(mkdtemp(&template))
         state = String(decoding: template.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
         loop = try EventLoop()
-        let own = #filePath.split(separator: "/").dropLast(5).map { "/" + $0 }.joined() + "/resource-agents"
-        let directories = AgentDirectories(ownDirectory: own)
+        let directories = AgentDirectories(ownDirectory: checkout + "/resource-agents")
         executor = OperationExecutor(
             settings: ExecutorSettings(nodeName: "n1", directories: directories, stateDirectory: state, root: state))
         fencer = Fencer(

@@ -2,6 +2,7 @@ import Basics
 import CIB
 import Foundation
 import Replication
+import TestSupport
 import Testing
 
 @testable import ResourceManager
@@ -23,8 +24,8 @@ import Testing
     /// (docs/development/protocol.md).
     @Test(arguments: Array(ClusterMessage.versions))
     func wireFormatOfEveryProtocolVersionMatchesTheRecordedSamples(version: ProtocolVersion) throws {
-        let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
-            path: "Samples/protocol-\(version).txt")
+        let file = URL(
+            filePath: checkout + "/Tests/unit/Management/ResourceManagerTests/Samples/protocol-\(version).txt")
         let samples = MessageSamples.samples(for: version)
         let lines = samples.map { message in
             bytes(message, version).map { String(format: "%02x", $0) }.joined()

@@ -6,6 +6,7 @@ import Fencing
 import Foundation
 import PacemakerServices
 import ResourceManager
+import TestSupport
 import Testing
 import XMLTree
 
@@ -56,7 +57,7 @@ import XMLTree
     }
 
     private func names(_ pattern: Regex<(Substring, Substring)>, in path: String) throws -> Set<String> {
-        let file = URL(filePath: #filePath).appending(path: "../../../../../Sources/Management/" + path).standardized
+        let file = URL(filePath: checkout + "/Sources/Management/" + path)
         return Set(try String(contentsOf: file, encoding: .utf8).matches(of: pattern).map { String($0.1) })
     }
 

@@ -1,6 +1,7 @@
 import Basics
 import Foundation
 import Scheduler
+import TestSupport
 import Testing
 import TransitionGraph
 import XMLTree
@@ -11,7 +12,7 @@ struct Scenario: CustomTestStringConvertible {
     var testDescription: String { directory.lastPathComponent }
 
     static let all: [Scenario] = {
-        let top = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Scenarios")
+        let top = URL(filePath: checkout + "/Tests/unit/Management/SchedulerTests/Scenarios")
         let names = (try? FileManager.default.contentsOfDirectory(atPath: top.path())) ?? []
         return names.filter { !$0.hasPrefix(".") }.sorted().map { Scenario(directory: top.appending(path: $0)) }
     }()

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Each file in `Transcripts` lists steps and the log messages they must cause. `LOCKSTEP_RECORD=1` records the current
@@ -9,7 +10,7 @@ import Testing
         var testDescription: String { file.deletingPathExtension().lastPathComponent }
 
         static let all: [Transcript] = {
-            let directory = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Transcripts")
+            let directory = URL(filePath: checkout + "/Tests/unit/Messaging/TotemTests/Transcripts")
             let names = (try? FileManager.default.contentsOfDirectory(atPath: directory.path())) ?? []
             return names.filter { $0.hasSuffix(".txt") }.sorted().map {
                 Transcript(file: directory.appending(path: $0))

@@ -1,5 +1,6 @@
 import Foundation
 import SimulateCommand
+import TestSupport
 import Testing
 import ToolSupport
 import XMLTree
@@ -10,7 +11,7 @@ struct SimulateScenario: CustomTestStringConvertible {
     let directory: URL
     var testDescription: String { directory.lastPathComponent }
 
-    static let top = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Scenarios")
+    static let top = URL(filePath: checkout + "/Tests/unit/Tools/SimulateCommandTests/Scenarios")
     static let all: [SimulateScenario] = {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: top.path())) ?? []
         return names.filter { !$0.hasPrefix(".") && $0 != "cib.xml" }.sorted()

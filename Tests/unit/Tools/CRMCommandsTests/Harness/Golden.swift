@@ -1,11 +1,11 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Compares text with a golden file. With `LOCKSTEP_RECORD=1`, it rewrites the file and still fails the test, so that
 /// the change gets reviewed.
 func expectGolden(_ text: String, _ name: String, sourceLocation: SourceLocation = #_sourceLocation) throws {
-    let file = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        .appending(path: "Golden").appending(path: name)
+    let file = URL(filePath: checkout + "/Tests/unit/Tools/CRMCommandsTests/Golden/" + name)
     if ProcessInfo.processInfo.environment["LOCKSTEP_RECORD"] != nil {
         try text.write(to: file, atomically: true, encoding: .utf8)
         Issue.record("\(name) was recorded, look at the difference", sourceLocation: sourceLocation)
