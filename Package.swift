@@ -441,3 +441,35 @@ let package = Package(
         ],
     ].flatMap { $0 }
 )
+
+extension Target.Dependency {
+    var name: String {
+        switch self {
+        case .byNameItem(let name, _), .targetItem(let name, _), .productItem(let name, _, _, _): name
+        @unknown default: ""
+        }
+    }
+}
+
+/// Returns the targets and products that a target needs, directly or not.
+func allDependencies(of target: Target, in targets: [String: Target]) -> [Target.Dependency] {
+    var (found, pending) = ([String: Target.Dependency](), target.dependencies)
+    while let next = pending.popLast() {
+        if found.updateValue(next, forKey: next.name) == nil { pending += targets[next.name]?.dependencies ?? [] }
+    }
+    return found.sorted { $0.key < $1.key }.map(\.value)
+}
+
+// SwiftPM recompiles a target only when a direct dependency changes, but the layout of a struct also depends on indirect
+// ones. Without this, an incremental build can produce a wrong program.
+let targetsByName = Dictionary(uniqueKeysWithValues: package.targets.map { ($0.name, $0) })
+for target in package.targets where target.type != .system {
+    target.dependencies = allDependencies(of: target, in: targetsByName)
+}
+
+// `swift build --build-tests` builds everything. The Makefile limits that to some targets, and to what they need.
+if let wanted = Context.environment["LOCKSTEP_TARGETS"]?.split(separator: " ").map(String.init) {
+    let kept = Set(wanted + wanted.flatMap { targetsByName[$0]?.dependencies.map(\.name) ?? [] })
+    package.targets.removeAll { !kept.contains($0.name) }
+    package.products.removeAll { !kept.contains($0.name) }
+}
