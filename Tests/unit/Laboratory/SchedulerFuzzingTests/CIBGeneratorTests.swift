@@ -1,6 +1,7 @@
 import Basics
 import Scheduler
 import SchedulerFuzzing
+import TestSupport
 import Testing
 import TransitionGraph
 import XMLTree
@@ -12,7 +13,7 @@ import XMLTree
     }
 
     @Test func bothTransitionGraphSerializersProduceIdenticalXML() {
-        for seed in UInt64(1)...50 {
+        for seed in sweep(UInt64(1)...50) {
             var generator = CIBGenerator(seed: seed)
             let cib = generator.document()
             let graph = schedule(SchedulerInput(cib: cib, now: WallTime(seconds: CIBGenerator.now))).graph
@@ -21,7 +22,7 @@ import XMLTree
     }
 
     @Test func fuzzedCIBsYieldValidTransitionsThatConverge() {
-        for seed in UInt64(1)...60 {
+        for seed in sweep(UInt64(1)...60) {
             let document = FuzzedCIB(seed: seed)
             let violations = FuzzedSchedule.violations(of: document.cib, seed: seed)
             #expect(violations == [], "seed \(seed)")

@@ -1,11 +1,13 @@
 import SchedulerFuzzing
+import TestSupport
 import Testing
 import XMLTree
 
 @Suite struct SchemaUpgradeComparisonTests {
     @Test func legacyCIBSyntaxDoesNotChangeTheSchedulerResult() throws {
+        let seeds = sweep(UInt64(1)...60)
         var equal = 0
-        for seed in UInt64(1)...60 {
+        for seed in seeds {
             var (generator, language) = (CIBGenerator(seed: seed), LegacySyntaxRewriter(seed: seed))
             let (former, present) = language.rewrite(CIBGenerator.withoutRepeatedResults(generator.document()))
             switch UpgradeComparison(former, meaning: present) {
@@ -14,7 +16,7 @@ import XMLTree
             case .named, .unfit: break
             }
         }
-        #expect(equal > 40)
+        #expect(equal > seeds.count * 2 / 3)
     }
 
     @Test func comparisonDetectsCIBsWithDifferentResources() {

@@ -1,8 +1,9 @@
 import Simulation
+import TestSupport
 import Testing
 
 @Suite struct MessagingSimulationTests {
-    @Test(arguments: UInt64(1)...3)
+    @Test(arguments: sweep(UInt64(1)...3))
     func clusterConvergesAfterFaultsWithoutInvariantViolations(seed: UInt64) {
         var options = SimulationOptions(seed: seed)
         options.faultTime = .seconds(2)
@@ -35,7 +36,7 @@ import Testing
         return options
     }
 
-    @Test(arguments: UInt64(1)...3)
+    @Test(arguments: sweep(UInt64(1)...3))
     func clusterConvergesAfterFaultsWithoutInvariantViolations(seed: UInt64) {
         let outcome = simulate(options(seed))
         #expect(outcome.violations == [])

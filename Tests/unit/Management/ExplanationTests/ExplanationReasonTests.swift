@@ -1,6 +1,7 @@
 import Basics
 import Explanation
 import Scheduler
+import TestSupport
 import Testing
 import TransitionGraph
 import XMLTree
@@ -74,7 +75,7 @@ import XMLTree
         #expect(change.otherActions.contains("It will be probed on n2 and n3 because its state there is unknown."))
     }
 
-    @Test(arguments: 1...60 as ClosedRange<UInt64>)
+    @Test(arguments: sweep(UInt64(1)...60))
     func everyChangeAndActionInRandomClustersIsExplained(seed: UInt64) throws {
         let input = GeneratedCluster(seed: seed).input
         let changes = explainChanges(input)

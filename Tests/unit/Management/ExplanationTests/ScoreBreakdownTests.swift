@@ -1,10 +1,11 @@
 import Basics
 import Scheduler
+import TestSupport
 import Testing
 
 /// The ledger must match the scheduler's decisions: its entries add up to the scores that determined the placement.
 @Suite struct ScoreBreakdownTests {
-    @Test(arguments: 1...150 as ClosedRange<UInt64>)
+    @Test(arguments: sweep(UInt64(1)...150))
     func recordedContributionsSumToEachNodeScore(seed: UInt64) {
         check(GeneratedCluster(seed: seed).input, "seed \(seed)")
     }
@@ -18,7 +19,7 @@ import Testing
         #expect(schedule(GeneratedCluster(seed: 1).input).ledger == nil)
     }
 
-    @Test(arguments: 1...50 as ClosedRange<UInt64>)
+    @Test(arguments: sweep(UInt64(1)...50))
     func recordingScoreContributionsDoesNotChangeTheGraphOrPlacement(seed: UInt64) {
         let input = GeneratedCluster(seed: seed).input
         let (plain, explained) = (schedule(input), explainedOutput(input))

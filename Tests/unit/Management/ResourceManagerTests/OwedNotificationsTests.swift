@@ -3,6 +3,7 @@ import Agents
 import Basics
 import CIB
 import ResourceManager
+import TestSupport
 import Testing
 
 /// A member is fenced after a failed stop, and its clone instance ends with it.
@@ -39,7 +40,7 @@ import Testing
         return { count }
     }
 
-    @Test(arguments: [0, 5, 15, 25, 40], [0, 1, 10, 20, 30, 45, 60, 200])
+    @Test(arguments: sweep([0, 5, 15, 25, 40]), sweep([0, 1, 10, 20, 30, 45, 60, 200]))
     func survivorIsNotifiedOnceWheneverTheSchedulerRunsAgain(schedulerTime: Int, fencingTime: Int) throws {
         let cluster = try pairDuringFencing { cluster in
             cluster.scheduleDuration = .milliseconds(schedulerTime)

@@ -227,23 +227,6 @@ extension TestCluster {
         #expect(cluster.count("db stop") == stops && cluster.count("app start") > starts && cluster.runs("db"))
     }
 
-    /// With 17 broken resources, several share a trial run.
-    @Test(arguments: [("-INFINITY", 1), ("500", 1), ("-INFINITY", 17)])
-    func retriesDoNotDisplaceAHealthyResource(score: String, broken: Int) throws {
-        let cluster = try pairWithWeb()
-        cluster.behavior = { _, id, operation in
-            id.hasSuffix("app") && operation == "start" ? (1, .milliseconds(10)) : nil
-        }
-        let colocation = "<rsc_colocation id='c' rsc='db' with-rsc='a1-app' score='\(score)'/>"
-        for number in 1...broken { try cluster.configure(1, primitive("a\(number)-app"), in: .resources) }
-        try cluster.configure(1, primitive("db", meta: ["resource-stickiness": "1"]), in: .resources)
-        try cluster.configure(1, colocation, in: .constraints)
-        cluster.run(.seconds(2))
-        let (stops, starts) = (cluster.count("db stop"), cluster.count("app start"))
-        cluster.run(.seconds(6))
-        #expect(cluster.count("db stop") == stops && cluster.count("app start") > starts && cluster.runs("db"))
-    }
-
     @Test(arguments: [nil, "true"]) func unknownAgentIsRetriedOnlyOnRequest(retry: String?) throws {
         let cluster = try pairWithWeb()
         cluster.failStarts(of: "app")

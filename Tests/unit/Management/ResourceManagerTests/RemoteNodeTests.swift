@@ -3,6 +3,7 @@ import Basics
 import CIB
 import Executor
 import ResourceManager
+import TestSupport
 import Testing
 import XMLTree
 
@@ -104,7 +105,7 @@ import XMLTree
 
     private func fencings(_ cluster: TestCluster) -> Int { cluster.operations.count { $0.hasSuffix(" fences r1") } }
 
-    @Test(arguments: [1, 5, 20, 3000], [0, 4, 15])
+    @Test(arguments: sweep([1, 5, 20, 3000]), sweep([0, 4, 15]))
     func remoteNodeIsFencedOnceIfItsDaemonExitsBeforeShutdownCompletes(fencing: Int, scheduling: Int) throws {
         let cluster = try TestCluster.withRemoteNode(isFenced: true)
         cluster.fenceBehavior = { _ in (0, .milliseconds(fencing)) }

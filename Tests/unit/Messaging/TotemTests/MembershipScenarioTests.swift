@@ -1,4 +1,5 @@
 import Basics
+import TestSupport
 import Testing
 import Totem
 
@@ -47,7 +48,7 @@ import Totem
         }
     }
 
-    @Test(arguments: 1...10 as ClosedRange<UInt64>)
+    @Test(arguments: sweep(UInt64(1)...10))
     func joiningNodeDoesNotWaitForMemberThatCrashesDuringTheJoin(seed: UInt64) {
         var network = RingNetwork(nodeCount: 5, seed: seed)
         for id in network.ids where id != Self.two { network.start(id) }
@@ -111,9 +112,7 @@ import Totem
         #expect(time <= .milliseconds(300))
     }
 
-    @Test(
-        arguments: [2, 3, 8, 16],
-        [0, 20, 40, 60])
+    @Test(arguments: sweep([2, 3, 8, 16]), sweep([0, 20, 40, 60]))
     func crashedNodeIsDroppedSoonAfterTheConsensusTimeout(count: Int, moment: Int) {
         var network = converged(count)
         network.run(for: .milliseconds(moment))
@@ -160,8 +159,7 @@ import Totem
         #expect(network.departures(of: Self.one).isEmpty)
     }
 
-    @Test(
-        arguments: [2, 3], [1, 2])
+    @Test(arguments: sweep([2, 3]), sweep([1, 2]))
     func nodePausedForLessThanTokenTimeoutStaysInTheRing(count: Int, paused: Int) {
         for (isBusy, reportsReachability) in [(false, true), (true, true), (false, false)] {
             var network = RingNetwork(nodeCount: count, seed: 6) { $0.reportsReachability = reportsReachability }
@@ -228,7 +226,7 @@ import Totem
     }
 
     /// Found by chaos: its one neighbor believed it, and both left a healthy majority without quorum.
-    @Test(arguments: 0..<5, 1..<5)
+    @Test(arguments: sweep(0..<5), sweep(1..<5))
     func healthyNodesStayInTheRingWhenOneMemberCanReachOnlyOnePeer(place: Int, distance: Int) {
         var network = converged(5, seed: UInt64(place * 5 + distance))
         let (member, neighbor) = (network.ids[place], network.ids[(place + distance) % 5])
@@ -272,7 +270,7 @@ import Totem
             })
     }
 
-    @Test(arguments: [UInt64(1), 2, 3])
+    @Test(arguments: sweep(UInt64(1)...3))
     func partitionsMergeWhenTheNetworkHeals(seed: UInt64) {
         var network = converged(5, seed: seed)
         network.split([[NodeID(1), NodeID(2)], [NodeID(3), NodeID(4), NodeID(5)]])
@@ -306,8 +304,7 @@ import Totem
         }
     }
 
-    @Test(
-        arguments: 1...6 as ClosedRange<UInt64>)
+    @Test(arguments: sweep(UInt64(1)...6))
     func memberWithAHangingDiskStaysInTheRingThroughMembershipChanges(seed: UInt64) {
         var network = RingNetwork(nodeCount: 5, seed: seed)
         network.startAll()

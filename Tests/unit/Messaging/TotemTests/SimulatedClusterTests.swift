@@ -1,4 +1,5 @@
 import Basics
+import TestSupport
 import Testing
 import Totem
 
@@ -21,7 +22,7 @@ import Totem
         + [201, 202].map { RandomScenario(seed: $0, firstSequence: 0xffff_ff00, loss: 0.01) }
         + [RandomScenario(seed: 301, loss: 0.1, isCrashing: false)]
 
-    @Test(arguments: scenarios)
+    @Test(arguments: sweep(scenarios))
     func ringPreservesVirtualSynchronyUnderRandomFaults(_ scenario: RandomScenario) {
         var generator = SeededGenerator(seed: scenario.seed &* 7919)
         var faults = RingNetwork.Faults()

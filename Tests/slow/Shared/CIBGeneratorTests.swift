@@ -1,0 +1,1 @@
+../../unit/Laboratory/SchedulerFuzzingTests/CIBGeneratorTests.swift

@@ -1,0 +1,1 @@
+../../unit/Laboratory/SimulationTests/ClusterSimulationTests.swift

@@ -1,0 +1,1 @@
+../../unit/Management/ExplanationTests/ExplanationReasonTests.swift

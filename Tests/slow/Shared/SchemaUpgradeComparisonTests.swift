@@ -1,0 +1,1 @@
+../../unit/Laboratory/SchedulerFuzzingTests/SchemaUpgradeComparisonTests.swift

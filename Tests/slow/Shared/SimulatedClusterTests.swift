@@ -1,0 +1,1 @@
+../../unit/Messaging/TotemTests/SimulatedClusterTests.swift
