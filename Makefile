@@ -26,16 +26,20 @@ export LOCKSTEP_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/lockstep
 
 # Release binaries are linked statically, so that nodes need no Swift installation.
 # Line tables are enough for backtraces and profiles; full debug information would make the build a tenth slower.
-BUILD = $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only -Xlinker -zrelro -Xlinker -znow
+BUILD = tools/with-compiler-cache $(SWIFT) build -c release --static-swift-stdlib --disable-local-rpath -Xswiftc -gline-tables-only -Xlinker -zrelro -Xlinker -znow
 BIN = .build/release
 # The demo and the quick suite share one debug build. It is SwiftPM's release configuration without optimization, because that compiles whole
 # modules, which is much faster than single files. It has its own directory, so that it does not undo a plain `swift build`.
-# Indexing C modules would fail, because libxml2 and Foundation include different versions of ICU.
-DEBUG_BUILD = $(SWIFT) build --scratch-path .build/quick -c release \
-	$(addprefix -Xswiftc ,-Onone -enable-testing -gline-tables-only -no-emit-module-separately-wmo \
-		-index-ignore-system-modules -index-ignore-clang-modules -use-ld=lld)
+# The argument names the targets to build; see the end of Package.swift.
+debug_build = env LOCKSTEP_TARGETS="$(1)" tools/with-compiler-cache $(SWIFT) build --scratch-path .build/quick -c release --disable-index-store \
+	$(addprefix -Xswiftc ,-Onone -enable-testing -gline-tables-only -no-emit-module-separately-wmo -use-ld=lld -Xfrontend -disable-llvm-verify)
 DEBUG_BIN = .build/quick/release
-UNIT_TESTS = tools/unit-tests $(DEBUG_BIN)/lockstepPackageTests.xctest $(JOBS) $(RESULTS)/$@
+TEST_TARGETS = $(notdir $(wildcard Tests/unit/*Tests Tests/unit/*/*Tests))
+# The test targets of the modules in ONLY.
+named_targets = $(foreach name,$(ONLY),$(or $(filter $(name) $(name)Tests,$(TEST_TARGETS)), \
+	$(error There are no unit tests for "$(name)". ONLY takes these names: $(sort $(TEST_TARGETS:Tests=)). To select tests by name, use MATCH=PATTERN)))
+# One process more than there are cores, because some tests wait for sockets and processes.
+UNIT_TESTS = tools/unit-tests $(DEBUG_BIN)/lockstepPackageTests.xctest $$(($(JOBS) + 1)) $(RESULTS)/$@
 # The unit tests with these names need more than the quick suite may assume.
 HOST_TESTS = (WithTestPackages|WithRoot)\(
 # Debian's Python has the packages that tools/packages installs; one from a version manager may not.
@@ -49,7 +53,7 @@ seeds = --seeds $(FIRST_SEED)..$$(($(FIRST_SEED) + $(1) - 1))
 PYTHON_FILES = $(sort $(shell grep -rlIE '^.!/usr/bin/(env )?python3' Benchmarks Tests tools) $(shell find Benchmarks Tests tools -name '*.py'))
 
 MAKEFLAGS += --no-print-directory
-.PHONY: help demo check-compiler check-root debug-build programs libraries build test test-all test-rest test-long long-simulator long-checkers \
+.PHONY: help demo check-compiler check-root debug-build some-tests-build programs libraries build test test-all test-rest test-long long-builds long-simulator long-checkers \
 	long-integration long-chaos long-operator long-week long-agents long-postgresql test-clean test-machines test-recorded test-ansible test-optimized \
 	test-beside-build test-beside-clusters previous-release lint unit loopback seeds unit-host unit-slow simulate fuzz integration try chaos operate week compare-scenarios bench reference \
 	install uninstall package docs clean
@@ -58,7 +62,7 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 demo: check-compiler ## start two nodes on loopback, kill the active one, and watch the failover
-	@tools/quietly debug-build "Building the programs" $(DEBUG_BUILD) --target Programs
+	@tools/quietly debug-build "Building the programs" $(call debug_build,Programs)
 	@$(DEBUG_BIN)/lockstep demo
 
 check-compiler:
@@ -69,7 +73,7 @@ check-root:
 	@[ "$$(id -u)" = 0 ] || { echo "The full suite creates namespaces and containers, so it requires root. Without root, run: make test"; exit 77; }
 
 debug-build: check-compiler
-	@tools/quietly debug-build "Building the programs and tests" $(DEBUG_BUILD) --build-tests
+	@tools/quietly debug-build "Building the programs and tests" $(call debug_build,Programs lockstep-simulator $(TEST_TARGETS)) --build-tests
 
 programs: check-compiler ## build the release binaries: lockstepd, lockstep and lockstep-witness
 	@tools/quietly release-build "Building the optimized programs" $(BUILD) --target Programs
@@ -84,7 +88,7 @@ build: check-compiler libraries ## build the programs, the libraries, the simula
 
 test: debug-build ## run the quick suite: unit tests, a few simulator seeds, and a pair on loopback
 	@rm -f $(patsubst %,$(RESULTS)/%.*xml,unit loopback)
-	@$(MAKE) --keep-going --old-file debug-build unit loopback seeds ONLY=; status=$$?; tools/test-summary $(RESULTS) unit loopback && exit $$status
+	@$(MAKE) --jobs 2 --keep-going --old-file debug-build unit loopback seeds ONLY= MATCH=; status=$$?; tools/test-summary $(RESULTS) unit loopback && exit $$status
 	@echo "simulator seeds: 4 passed"
 	@echo "The quick suite passed. To run the full suite, as root: make test-all"
 
@@ -101,12 +105,15 @@ test-rest: check-root debug-build ## run what `make test-all` adds to `make test
 		tools/test-summary $(RESULTS) unit-host unit-slow integration && exit $$status
 	@echo "Nothing failed, and nothing was skipped."
 
-PARTS ?= simulator checkers integration chaos operator week agents postgresql
+PARTS ?= builds simulator checkers integration chaos operator week agents postgresql
 test-long: ## run for hours: 5,000 seeds, fuzzers, 5,000 resources, chaos; also PARTS=, FIRST_SEED=
 	@tools/packages test
 	@$(MAKE) build
 	@$(MAKE) $(PARTS:%=long-%)
 	@echo "make test-long: nothing failed"
+
+long-builds:
+	@$(PYTEST) -m long Tests/integration/test_builds.py
 
 long-simulator:
 	@$(MAKE) simulate SEEDS=5000 DEVICE_SEEDS=1000 WATCHDOG_SEEDS=500 WITNESS_SEEDS=5000 AIS_SEEDS=2000 OPERATOR_SEEDS=10000 NETWORK_SEEDS=5000 MESSAGING_SEEDS=2000 DECODER_SEEDS=3000
@@ -195,7 +202,7 @@ test-beside-clusters:
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@tools/packages lint
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/check-programs tools/packages tools/no-services/systemctl tools/previous-release tools/quietly tools/unit-tests Tests/harness/shared-output packaging/build packaging/install packaging/keep-running packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/compat-links Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/check-programs tools/packages tools/no-services/systemctl tools/previous-release tools/quietly tools/unit-tests Tests/harness/shared-output packaging/build packaging/install packaging/keep-running packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/compat-links Tests/fuzz/build Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash
@@ -212,8 +219,13 @@ reference: programs ## regenerate the pages in docs/reference that come from the
 $(RESULTS):
 	@mkdir -p $@
 
-unit: debug-build | $(RESULTS) ## run the unit tests of the quick suite; ONLY=PATTERN selects some
-	@tools/quietly $@ "Running the unit tests" $(UNIT_TESTS) '$(or $(ONLY),.)' 'InCases|$(HOST_TESTS)'
+# WitnessAccessTests also run a program.
+some-tests-build: check-compiler
+	@tools/quietly debug-build "Building $(named_targets)" \
+		$(call debug_build,$(named_targets) $(if $(filter WitnessAccessTests,$(named_targets)),lockstep-witness)) --build-tests
+
+unit: $(if $(ONLY),some-tests-build,debug-build) | $(RESULTS) ## run the unit tests; ONLY="MODULE ..." builds only theirs, MATCH=PATTERN selects by name
+	@tools/quietly $@ "Running the unit tests" $(UNIT_TESTS) '$(or $(MATCH),.)' 'InCases|$(HOST_TESTS)'
 
 loopback: debug-build | $(RESULTS) ## test a pair of real daemons on loopback
 	@LOCKSTEP_BIN=$(DEBUG_BIN) tools/quietly $@ "Testing a pair of daemons on loopback" Tests/loopback/run $(RESULTS)/$@.xml
@@ -254,7 +266,7 @@ integration: ## run the integration tests; ONLY="NAME ..." selects some
 
 try: check-compiler ## make a debug build, and run the integration tests in ONLY="NAME ..." on it
 	@test -n "$(ONLY)" || { echo 'Name the tests to run, for example: make try ONLY=systemd-units'; exit 64; }
-	@tools/quietly debug-build "Building the programs" $(DEBUG_BUILD)
+	@tools/quietly debug-build "Building the programs" $(call debug_build,Programs lockstep-simulator lockstep-cib-generator)
 	@LOCKSTEP_BIN=$(CURDIR)/$(DEBUG_BIN) $(MAKE) integration
 
 chaos: programs ## inject faults into real clusters for MINUTES (5); also NODES=, SEED=, ONLY=KIND,...

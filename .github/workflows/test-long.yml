@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [simulator, checkers, integration, chaos, operator, week, agents, postgresql]
+        part: [builds, simulator, checkers, integration, chaos, operator, week, agents, postgresql]
     container:
       image: swift:6.3-bookworm
       # See test.yml.
