@@ -1,0 +1,1 @@
+../../unit/Laboratory/SimulationTests/LineCollector.swift
