@@ -42,14 +42,6 @@ func library(_ name: String, _ dependencies: [Target.Dependency] = [], resources
     .target(name: name, dependencies: dependencies, exclude: resources, swiftSettings: strict)
 }
 
-/// A library that spends its time waiting for nodes or people. Specializing the standard library would double the time to compile it.
-func coldLibrary(_ name: String, _ dependencies: [Target.Dependency], resources: [String] = []) -> Target {
-    let flags = ["-Osize", "-Xllvm", "-sil-disable-pass=generic-specializer"]
-    return .target(
-        name: name, dependencies: dependencies, exclude: resources,
-        swiftSettings: strict + [.unsafeFlags(flags, .when(configuration: .release))])
-}
-
 func program(_ name: String, _ dependencies: [Target.Dependency], linking: [LinkerSetting] = []) -> Target {
     .executableTarget(name: name, dependencies: dependencies, swiftSettings: strict, linkerSettings: linking)
 }
@@ -245,7 +237,7 @@ let tools = [
             "CRMSyntax", "JSONText", "Linux", "ProcessSupervision", "Scheduler", "ToolSupport", "XMLTree",
         ]),
     tests("AISCommands", ["AISClient", "AISServices", "Basics", "CommandSession", "JSONText", "ToolSupport"]),
-    coldLibrary(
+    library(
         "Applications",
         [
             "Agents", "APIMessages", "Basics", "CIB", "CIBReading", "CLinux", "CommandSession", "CorosyncConf",
@@ -289,7 +281,7 @@ let tools = [
             "Supervision", "ToolSupport", "WebUI",
         ]),
     library("CRMSyntax", ["Basics", "CIB", "CIBReading", "ToolSupport", "XMLTree"]),
-    coldLibrary(
+    library(
         "Demonstration",
         ["APIClient", "APIMessages", "Basics", "CorosyncConf", "HTTPMessages", "JSONText", "Linux", "ToolSupport"]),
     tests("Demonstration", ["APIClient", "JSONText"]),
@@ -299,7 +291,7 @@ let tools = [
             "Basics", "CommandSession", "CorosyncConf", "CorosyncIPC", "CorosyncTools", "CRMShell", "Demonstration",
             "Linux", "PacemakerTools", "SimulateCommand", "ToolSupport",
         ], linking: quickStart),
-    coldLibrary(
+    library(
         "Notifications",
         [
             "AccessControl", "Agents", "APIMessages", "Basics", "CIB", "CIBReading", "CommandSession", "CorosyncConf",
@@ -326,7 +318,7 @@ let tools = [
             "Agents", "Basics", "CLinux", "CorosyncConf", "CorosyncIPC", "CorosyncServices", "Linux", "ResourceHost",
             "Supervision",
         ]),
-    coldLibrary(
+    library(
         "ServiceSetup",
         [
             "Agents", "APIClient", "APIMessages", "Applications", "Basics", "CIB", "CIBReading", "CommandSession",
@@ -334,7 +326,7 @@ let tools = [
             "ResourceHost", "Scheduler", "ToolSupport", "XMLTree",
         ]),
     tests("ServiceSetup", ["CIBReading", "PostgreSQLAgent", "ToolSupport"]),
-    coldLibrary(
+    library(
         "Setup",
         [
             "Agents", "APIMessages", "Basics", "CIB", "CIBReading", "CLinux", "CommandSession", "CorosyncConf",
@@ -355,7 +347,7 @@ let tools = [
         "ToolSupport",
         ["Agents", "Basics", "CIB", "CIBReading", "JSONText", "Linux", "NetworkConditions", "Scheduler", "XMLTree"]),
     tests("ToolSupport", ["XMLTree"]),
-    coldLibrary(
+    library(
         "WebUI",
         [
             "AccessControl", "Agents", "APIClient", "APIMessages", "Applications", "Basics", "CIB", "CIBReading",
