@@ -40,8 +40,8 @@ def expect(pattern):
 
 def require(*paths, owns=lambda pid: True):
     """Raises `Failure` if the logs in these files and directories contain an alarm, or a process that `owns` accepts is left over."""
-    wait_until(PATIENCE, lambda: not _leftovers(owns), 0.2)
-    if problems := alarms(*paths) + _leftovers(owns):
+    leftovers = [] if wait_until(PATIENCE, lambda: not _leftovers(owns), 0.2) else _leftovers(owns)
+    if problems := alarms(*paths) + leftovers:
         raise Failure(problems)
 
 
@@ -63,8 +63,8 @@ def _leftovers(owns):
     found = []
     for directory in glob.glob("/proc/[0-9]*"):
         match = re.match(r"(\d+) \((.*)\) [^Z] (\d+)", read_file(f"{directory}/stat"))
-        if match and match[2] in HELPERS and owns(int(match[1])):
+        if match and match[2] in HELPERS:
             with contextlib.suppress(OSError):  # One of them is just exiting.
-                if not os.path.samefile(f"{directory}/exe", f"/proc/{match[3]}/exe"):
+                if not os.path.samefile(f"{directory}/exe", f"/proc/{match[3]}/exe") and owns(int(match[1])):
                     found.append(f"the process {match[2]} ({match[1]}) has outlived its daemon")
     return found
