@@ -36,13 +36,16 @@ def read_file(path):
         return ""
 
 
-def wait_until(seconds, condition, interval=0.05):
-    """Polls the condition, and returns whether it became true before the timeout."""
-    deadline = time.monotonic() + seconds
+def wait_until(seconds, condition, interval=0.05, longest_interval=0):
+    """Polls the condition, and returns whether it became true before the timeout.
+
+    The interval grows to an eighth of the time waited so far, up to `longest_interval`.
+    """
+    begin = time.monotonic()
     while not condition():
-        if time.monotonic() > deadline:
+        if (waited := time.monotonic() - begin) > seconds:
             return False
-        time.sleep(interval)
+        time.sleep(max(interval, min(waited / 8, longest_interval)))
     return True
 
 

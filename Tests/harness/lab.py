@@ -19,7 +19,7 @@ SERVICE_ADDRESS = "10.77.1.50"
 
 def eventually(condition, what, seconds=60):
     """Polls the condition, and fails the test if it does not become true."""
-    assert wait_until(seconds, condition, 0.2), f"timed out after {seconds} s waiting for {what}"
+    assert wait_until(seconds, condition, 0.2, longest_interval=1), f"timed out after {seconds} s waiting for {what}"
 
 
 class Host(Container):

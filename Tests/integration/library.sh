@@ -78,11 +78,12 @@ trap 'exit 130' INT TERM
 
 # wait_for SECONDS DESCRIPTION COMMAND...: polls until the command succeeds, and fails the test on timeout.
 wait_for() {
-    local limit=$((EPOCHSECONDS + $1)) what=$2
+    local limit=$((EPOCHSECONDS + $1)) what=$2 polls=0
     shift 2
     until "$@" >/dev/null 2>&1; do
         [ "$EPOCHSECONDS" -lt "$limit" ] || fail "timed out waiting for $what"
-        sleep 0.05
+        # Most conditions start several programs, so a long wait would take a core from the other tests.
+        if ((++polls < 20)); then sleep 0.05; else sleep 0.3; fi
     done
 }
 
