@@ -94,12 +94,13 @@ def test_servers_are_validated_without_a_trace_retried_and_replaced_completely_a
 def test_file_system_and_container_are_retried(lab):
     need("podman", "crun")
     host = lab.hosts[0]
-    host.sh("mkdir /var/local/data")
+    # A missing image would be a configuration error, which is never retried.
+    host.sh(f"mkdir /var/local/data; {IMPORT_IMAGE}")
     lab.configure("""
         primitive data ocf:heartbeat:Filesystem params device=/var/local/source directory=/var/local/data fstype=none options=bind
-        primitive wiki ocf:heartbeat:podman params image=localhost/wiki run_opts='-v /usr:/usr:ro'""")
+        primitive wiki ocf:heartbeat:podman params image=localhost/wiki run_opts='-v /usr:/usr:ro -v /var/local/source:/srv'""")
     assert lab.locations("data") == lab.locations("wiki") == []
-    host.sh(f"mkdir /var/local/source; echo kept >/var/local/source/file; {IMPORT_IMAGE}")
+    host.sh("mkdir /var/local/source; echo kept >/var/local/source/file")
     eventually(lambda: runs(lab, "data", "wiki"), "the retries", seconds=180)
     assert host.sh("cat /var/local/data/file; podman ps --format {{.Names}}").split() == ["kept", "wiki"]
 
