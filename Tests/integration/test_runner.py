@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from harness import BINARIES, REPOSITORY, run, write_file
+from harness import BINARIES, REPOSITORY, final_check, run, write_file
 
 PLUGINS = [word for name in ("scripts", "isolation", "selection") for word in ("-p", f"harness.pytest_{name}")]
 FAILURES = {
@@ -61,6 +61,7 @@ def test_violated_invariant_fails_the_run(command):
     # This daemon works as usual, but logs a violation in place of another message.
     daemon, old, new = Path("/tmp/bin/lockstepd"), b"this partition has quorum: ", b"invariant violated at A:1: "
     assert old in (program := daemon.read_bytes()) and len(old) == len(new)
+    final_check.expect(new.decode())
     daemon.write_bytes(program.replace(old, new))
     result = subprocess.run(command.split(), cwd=REPOSITORY, env=os.environ | {"LOCKSTEP_BIN": "/tmp/bin"}, capture_output=True, text=True)
     output = result.stdout + result.stderr
