@@ -51,7 +51,7 @@ class Sample:
         """Returns the names of the source files that were compiled."""
         command = f"tools/with-compiler-cache {SWIFT} build -c release -Xswiftc -Onone -Xswiftc -Rcache-compile-job"
         output = sh(command, self.directory, LOCKSTEP_CACHE=str(self.cache.parent), **environment)
-        return sorted(line.split("'")[1].rpartition("/")[2] for line in output.splitlines() if "cache miss" in line)
+        return sorted({line.split("'")[1].rpartition("/")[2] for line in output.splitlines() if "cache miss" in line})
 
     def answer(self):
         return subprocess.run([self.directory / ".build/release/top"], capture_output=True, text=True).stdout.strip()
@@ -61,9 +61,10 @@ class Sample:
 def test_change_of_an_indirect_dependency_reaches_the_program(is_plain):
     """If the plain manifest ever gives the right answer, SwiftPM has been fixed, and ours can be simplified."""
     sample = Sample("one", is_plain)
-    sample.build()
+    # The cache would hide the fault, because it changes a module's file whenever one of its imports has changed.
+    sh(f"{SWIFT} build -c release -Xswiftc -Onone", sample.directory)
     sample.edit("Low/Low.swift", "first = 1", "first = 1, second = 2")
-    sample.build()
+    sh(f"{SWIFT} build -c release -Xswiftc -Onone", sample.directory)
     assert (sample.answer() == "42") != is_plain
 
 
