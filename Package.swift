@@ -281,6 +281,7 @@ let tools = [
             "Supervision", "ToolSupport", "WebUI",
         ]),
     library("CRMSyntax", ["Basics", "CIB", "CIBReading", "ToolSupport", "XMLTree"]),
+    tests("CRMSyntax", ["ToolSupport", "XMLTree"]),
     library(
         "Demonstration",
         ["APIClient", "APIMessages", "Basics", "CorosyncConf", "HTTPMessages", "JSONText", "Linux", "ToolSupport"]),
@@ -325,7 +326,12 @@ let tools = [
             "CorosyncConf", "CRMCommands", "CRMSyntax", "JSONText", "Linux", "PostgreSQLAgent", "PostgreSQLRules",
             "ResourceHost", "Scheduler", "ToolSupport", "XMLTree",
         ]),
-    tests("ServiceSetup", ["CIBReading", "PostgreSQLAgent", "ToolSupport"]),
+    tests(
+        "ServiceSetup",
+        [
+            "Applications", "Basics", "CIB", "CIBReading", "CommandSession", "CRMSyntax", "PostgreSQLAgent",
+            "ToolSupport", "XMLTree",
+        ]),
     library(
         "Setup",
         [
@@ -334,6 +340,7 @@ let tools = [
             "PostgreSQLAgent", "PostgreSQLRules", "Scheduler", "StateStorage", "TLSSessions", "ToolSupport",
             "TransitionGraph", "XMLTree",
         ]),
+    tests("Setup", ["APIMessages", "Basics", "CIB", "CRMSyntax", "Scheduler", "ToolSupport", "XMLTree"]),
     library(
         "SimulateCommand",
         [
@@ -346,7 +353,7 @@ let tools = [
     library(
         "ToolSupport",
         ["Agents", "Basics", "CIB", "CIBReading", "JSONText", "Linux", "NetworkConditions", "Scheduler", "XMLTree"]),
-    tests("ToolSupport", ["XMLTree"]),
+    tests("ToolSupport", ["Basics", "XMLTree"]),
     library(
         "WebUI",
         [
