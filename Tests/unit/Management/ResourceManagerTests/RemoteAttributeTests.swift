@@ -3,6 +3,7 @@ import Basics
 import CIB
 import Replication
 import ResourceManager
+import TestSupport
 import Testing
 import XMLTree
 
@@ -75,7 +76,7 @@ extension TestCluster {
         cluster.crash(member)
     }
 
-    @Test(arguments: Kind.allCases, [true, false])
+    @Test(arguments: sweep(Kind.allCases), [true, false])
     func remoteNodeAttributesSurviveRepeatedConnectionFailovers(kind: Kind, isFenced: Bool) throws {
         let cluster = try cluster(kind, isFenced: isFenced)
         for _ in 1...2 {
@@ -90,7 +91,7 @@ extension TestCluster {
         }
     }
 
-    @Test(arguments: Kind.allCases)
+    @Test(arguments: sweep(Kind.allCases))
     func attributesSurviveConnectionReset(kind: Kind) throws {
         let cluster = try cluster(kind, isFenced: false)
         cluster.resetConnections(to: address)
@@ -107,7 +108,7 @@ extension TestCluster {
         #expect(!cluster[1].document.status.compact().contains("fail-count-mail"))
     }
 
-    @Test(arguments: Kind.allCases)
+    @Test(arguments: sweep(Kind.allCases))
     func remoteNodeLosesItsAttributesIfItRestartsWhileDisconnected(kind: Kind) throws {
         let cluster = try cluster(kind)
         let host = try host(cluster)
@@ -122,7 +123,7 @@ extension TestCluster {
     }
 
     /// The daemon keeps running here, as it does if the fence device only cuts the node off from its storage.
-    @Test(arguments: Kind.allCases)
+    @Test(arguments: sweep(Kind.allCases))
     func fencingTheRemoteNodeErasesItsAttributes(kind: Kind) throws {
         let cluster = try cluster(kind)
         set("6", kind, cluster)
@@ -133,7 +134,7 @@ extension TestCluster {
         expect(nil, kind, cluster)
     }
 
-    @Test(arguments: Kind.allCases)
+    @Test(arguments: sweep(Kind.allCases))
     func cleanStopOfTheConnectionErasesAttributes(kind: Kind) throws {
         let cluster = try cluster(kind)
         for node in ["n1", "n2"] {
@@ -154,7 +155,7 @@ extension TestCluster {
     }
 
     /// The other partition has quorum, so its CIB wins. Maintenance mode keeps it from connecting.
-    @Test(arguments: Kind.allCases, [1, 3])
+    @Test(arguments: sweep(Kind.allCases), [1, 3])
     func partitionMergeKeepsTheAttributeValuesFromTheConnectionHost(kind: Kind, host: Int) throws {
         let cluster = try cluster(kind, isFenced: false, members: 3)
         try cluster.configure(

@@ -21,7 +21,7 @@ import XMLTree
             "//rsc_location[@id='cli-prefer-web' and @rsc='web']",
         ], "administrator": ["/cib"],
     ]
-    private static let users = ["nobody", "root"] + roles.keys.sorted()
+    private static let users = roles.keys.sorted(by: >) + ["nobody", "root"]
     private static let readers = roles.keys.sorted()
     private static let controllers = ["controller", "administrator"]
 
@@ -116,7 +116,7 @@ import XMLTree
                 == Set(try requests().map { Mirror(reflecting: $0.request).children.first?.label ?? "\($0.request)" }))
     }
 
-    @Test(arguments: users) func localAPIPermitsAndShowsOnlyWhatTheRoleGrants(user: String) throws {
+    @Test(arguments: sweep(users)) func localAPIPermitsAndShowsOnlyWhatTheRoleGrants(user: String) throws {
         let (cluster, subject) = (try cluster(), ACLSubject(restricted: user, groups: []))
         var (answers, effects) = ("", 0)
         cluster.observer = {
@@ -175,7 +175,7 @@ import XMLTree
         lrmd_rsc_action='start' lrmd_rsc_interval='0' lrmd_timeout='1000'/></lrmd_calldata></m>
         """
 
-    @Test(arguments: users, [false, true])
+    @Test(arguments: sweep(users), [false, true])
     func pacemakerIPCPermitsAndShowsOnlyWhatTheRoleGrants(user: String, isRemote: Bool) throws {
         #expect(Set(Self.services.map(\.service)) == Set(PacemakerService.allCases))
         let cluster = try cluster()

@@ -1,0 +1,1 @@
+../../unit/Management/ResourceManagerTests/RemoteAttributeTests.swift
