@@ -155,8 +155,9 @@ import XMLTree
         cluster.crash(1)
         for number in 1...200 {
             cluster.run(.milliseconds(400))
-            try cluster.configure(
-                2, "<cluster_property_set id=\"s\(number)\"/>", in: .clusterOptions)
+            let set = try XMLElement(parsing: "<cluster_property_set id='s' score='\(number)'/>")
+            let change = CIBOperation.modify(set, in: .section(.clusterOptions), allowsCreation: true)
+            cluster.request(2, .changeCIB([change], expectedVersion: nil))
         }
         // Two calls an attempt: the device's own repetition comes at once.
         let pauses = zip(attempts, attempts.dropFirst()).map { $1 - $0 }.filter { $0 > .milliseconds(100) }
