@@ -32,7 +32,8 @@ BIN = .build/release
 # modules, which is much faster than single files. It has its own directory, so that it does not undo a plain `swift build`.
 # The argument names the targets to build; see the end of Package.swift.
 debug_build = env LOCKSTEP_TARGETS="$(1)" tools/with-compiler-cache $(SWIFT) build --scratch-path .build/quick -c release --disable-index-store \
-	$(addprefix -Xswiftc ,-Onone -enable-testing -gline-tables-only -no-emit-module-separately-wmo -use-ld=lld -Xfrontend -disable-llvm-verify)
+	$(addprefix -Xswiftc ,-Onone -enable-testing -gline-tables-only -no-emit-module-separately-wmo -use-ld=lld \
+	-Xfrontend -disable-llvm-verify -Xfrontend -sil-verify-none)
 DEBUG_BIN = .build/quick/release
 TEST_TARGETS = $(notdir $(wildcard Tests/unit/*Tests Tests/unit/*/*Tests))
 # The test targets of the modules in ONLY.
@@ -86,7 +87,7 @@ libraries: ## build the C client libraries in .build/libraries; this needs no Sw
 build: check-compiler libraries ## build the programs, the libraries, the simulator and the CIB generator
 	@tools/quietly release-build "Building the optimized programs and tests" $(BUILD)
 
-test: debug-build ## run the quick suite: unit tests, a few simulator seeds, and a pair on loopback
+test: debug-build | $(RESULTS) ## run the quick suite: unit tests, a few simulator seeds, and a pair on loopback
 	@rm -f $(patsubst %,$(RESULTS)/%.*xml,unit loopback)
 	@$(MAKE) --jobs 2 --keep-going --old-file debug-build unit loopback seeds ONLY= MATCH=; status=$$?; tools/test-summary $(RESULTS) unit loopback && exit $$status
 	@echo "simulator seeds: 4 passed"
