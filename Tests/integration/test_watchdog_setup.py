@@ -2,6 +2,8 @@
 import sys
 import tempfile
 
+import pytest
+
 from harness import REPOSITORY
 from harness.lab import CLUSTER, eventually
 
@@ -32,6 +34,7 @@ def test_three_nodes_get_watchdog_fencing_while_a_service_keeps_running(request,
     assert not cluster.has_failed(), cluster.violations.entries
 
 
+@pytest.mark.serial  # The fence agent must send "off" within the four seconds that the witness takes.
 def test_node_is_powered_on_again_if_the_witness_is_faster_than_its_bmc(request, start_lab):
     cluster = Installation(tempfile.mkdtemp(prefix="lab."), "witness", is_verbose=True)
     lab, (n1, n2) = cluster.lab, cluster.hosts
