@@ -194,8 +194,9 @@ test-optimized:
 	@$(MAKE) integration test-beside-clusters
 
 # The optimized build often has only one module to compile, and real clusters mostly wait. These two use the CPU time that they leave.
+# The first keeps its priority: the fuzzers' limits are in elapsed time, so a starved fuzzer tries nothing, and then reports a hang.
 test-beside-build:
-	@tools/quietly checks "Running lint, the host's unit tests and fuzzers" nice $(MAKE) --jobs 1 --old-file debug-build lint unit-host fuzz
+	@tools/quietly checks "Running lint, the host's unit tests and fuzzers" $(MAKE) --jobs 1 --old-file debug-build lint unit-host fuzz
 
 test-beside-clusters:
 	@tools/quietly models "Running slow tests and the simulator" nice $(MAKE) --jobs 1 unit-slow simulate
@@ -260,7 +261,7 @@ simulate: ## simulate SEEDS clusters (300), plus the regression seeds
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --scope tools $(call seeds,$(DECODER_SEEDS))
 
 fuzz: debug-build ## run each fuzzer for FUZZ_SECONDS (5); ONLY=NAME selects one
-	@nice Tests/fuzz/run $(FUZZ_SECONDS) $(ONLY)
+	@Tests/fuzz/run $(FUZZ_SECONDS) $(ONLY)
 
 integration: ## run the integration tests; ONLY="NAME ..." selects some
 	@$(PYTEST) --junitxml $(RESULTS)/$@.xml $(if $(ONLY),--maxprocesses 4 $(named_tests),Tests/integration)
