@@ -210,7 +210,7 @@ import XMLTree
         #expect(try run("maintenance action a fly", on: cluster).status != 0)
     }
 
-    @Test func resourceLogShowsAgentOutputOfTheGivenResourceOrGroup() throws {
+    @Test(.enabled(if: geteuid() == 0)) func resourceLogShowsAgentOutputOfTheResourceOrGroupWithRoot() throws {
         try withDirectory { directory in
             let log = """
                 2026-12-24T17:49:38.123Z n1 lockstepd[22] info: b_start_0 printed: no answer: is it on?
