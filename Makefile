@@ -266,8 +266,9 @@ fuzz: debug-build ## run each fuzzer for FUZZ_SECONDS (5); ONLY=NAME selects one
 integration: ## run the integration tests; ONLY="NAME ..." selects some
 	@$(PYTEST) --junitxml $(RESULTS)/$@.xml $(if $(ONLY),--maxprocesses 4 $(named_tests),Tests/integration)
 
-try: check-compiler ## make a debug build, and run the integration tests in ONLY="NAME ..." on it
+try: check-compiler check-root ## make a debug build, and run the integration tests in ONLY="NAME ..." on it
 	@test -n "$(ONLY)" || { echo 'Name the tests to run, for example: make try ONLY=systemd-units'; exit 64; }
+	@tools/packages test
 	@tools/quietly debug-build "Building the programs" $(call debug_build,Programs lockstep-simulator lockstep-cib-generator)
 	@LOCKSTEP_BIN=$(CURDIR)/$(DEBUG_BIN) $(MAKE) integration
 
