@@ -159,7 +159,8 @@ class ScenarioPlayer:
         """Sets what an agent returns, from now on or `once`: an exit status with an optional reason, or `hang`."""
         path = f"{self.cluster.shared}/answers/{resource}.{operation}" + (f".{node}" if node else "") + (".once" if once else "")
         write_file(path, answer + "\n")
-        os.chmod(path, 0o644)
+        with contextlib.suppress(FileNotFoundError):  # The agent has used the answer already.
+            os.chmod(path, 0o644)
         if once and operation == "monitor":
             # A monitor with a long interval may run only after the cluster already counts as idle.
             self._wait_for(lambda: not os.path.exists(path), 5)
