@@ -33,7 +33,9 @@ final class SpawnJob: Sendable {
         if let failure = prepare?(&invocation) { return .failure(SpawnFailure(failure)) }
         var file = stat()
         guard let path = invocation.executables.first(where: { stat($0, &file) == 0 }) else {
-            return .failure(SpawnFailure(.missing(invocation.executables.last ?? "")))
+            // The message names the place where the provider's other agents are.
+            let expected = invocation.executables.last { stat(parentDirectory(of: $0), &file) == 0 }
+            return .failure(SpawnFailure(.missing(expected ?? invocation.executables.last ?? "")))
         }
         // Do not start a job that was cancelled while the file system was hung.
         if isCancelled.load(ordering: .sequentiallyConsistent) { return .failure(SpawnFailure(.refused("cancelled"))) }
