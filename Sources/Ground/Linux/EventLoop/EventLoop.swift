@@ -23,6 +23,9 @@ package final class EventLoop {
     private var watches: [Int32: Watch] = [:]
     private var lastGeneration: UInt32 = 0
     private var timers = TimerQueue<() -> Void>()
+    /// For each timeout, the timer that runs for it now.
+    private var timeouts: [TimerID: TimerID] = [:]
+    private let pauses = Pauses()
     private var isStopping = false
     /// Whether the inbox has signaled that it contains work.
     private var hasPostedWork = false
@@ -90,7 +93,29 @@ package final class EventLoop {
     }
 
     /// Cancels a timer. Does nothing if it has already fired or been cancelled.
-    package func cancel(_ timer: TimerID) { timers.remove(timer) }
+    package func cancel(_ timer: TimerID) { timers.remove(timeouts.removeValue(forKey: timer) ?? timer) }
+
+    /// Runs `work` once, when the loop has run for `limit`. Its pauses do not count; see `PauseMeter`.
+    @discardableResult
+    package func scheduleTimeout(after limit: Duration, _ work: @escaping () -> Void) -> TimerID {
+        let meter = measurePauses()
+        let deadline = Instant.now() + limit
+        var id: TimerID?
+        let first = schedule(at: deadline) { [unowned self] in if let id { expire(id, at: deadline, meter, work) } }
+        (id, timeouts[first]) = (first, first)
+        return first
+    }
+
+    private func expire(_ timeout: TimerID, at deadline: Instant, _ meter: PauseMeter, _ work: @escaping () -> Void) {
+        let later = deadline + meter.take()
+        guard later > deadline else {
+            timeouts[timeout] = nil
+            return work()
+        }
+        timeouts[timeout] = schedule(at: later) { [unowned self] in expire(timeout, at: later, meter, work) }
+    }
+
+    package func measurePauses() -> PauseMeter { PauseMeter(pauses) }
 
     // MARK: Running
 
@@ -114,11 +139,13 @@ package final class EventLoop {
             for work in inbox.takeAll() { work(self) }
         }
         let now = Instant.now()
+        pauses.check(at: now)
         while let work = timers.popDue(at: now) { work() }
     }
 
     private func waitMilliseconds(limit: Duration?) -> Int32 {
         var wait: Int64? = limit.map { max(0, $0.milliseconds) }
+        if pauses.areMeasured { wait = min(wait ?? .max, Pauses.tick.milliseconds) }
         if let deadline = timers.nextDeadline {
             let nanoseconds = max(0, (deadline - .now()).nanoseconds)
             // Rounded up, because waking early would only mean waiting again.

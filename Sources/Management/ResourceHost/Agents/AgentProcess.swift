@@ -196,10 +196,13 @@ final class AgentProcess {
 
     private func arm(_ delay: Duration, _ action: @escaping (AgentProcess) -> Void) {
         if let timer { loop.cancel(timer) }
-        timer = loop.schedule(after: delay) { [weak self] in
+        let work = { [weak self] in
             guard let self else { return }
             timer = nil
             action(self)
         }
+        // A resource agent is paused with its node. The timeout of a fence agent is a promise to the other nodes.
+        let isResourceAgent = invocation.containment != nil
+        timer = isResourceAgent ? loop.scheduleTimeout(after: delay, work) : loop.schedule(after: delay, work)
     }
 }

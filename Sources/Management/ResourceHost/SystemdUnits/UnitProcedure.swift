@@ -29,7 +29,7 @@ struct UnitProcedure {
     private static let leftoverGrace = Duration.seconds(30)
 
     private let operation: UnitOperation
-    private let began: Instant
+    private var began: Instant
     private let usesDropIn: Bool
     private(set) var deadline: Instant
     private var reloads = 0
@@ -69,6 +69,11 @@ struct UnitProcedure {
             }
         if case .finish = step { return step }
         return now < deadline ? step : .finish(timedOut(unit.state))
+    }
+
+    /// Notes that the whole node has not run for a while. That time does not count towards the timeout.
+    mutating func paused(for duration: Duration) {
+        (began, deadline, killTime) = (began + duration, deadline + duration, killTime.map { $0 + duration })
     }
 
     /// Notes the list with which systemd has answered a request.

@@ -11,6 +11,7 @@ package final class UnitRunner<Key: Hashable> {
         let operation: UnitOperation
         let began = Instant.now()
         var procedure: UnitProcedure
+        let pauses: PauseMeter
         let completion: (AgentOutcome) -> Void
         /// The call in progress.
         var call: SystemdBus.Ticket?
@@ -44,7 +45,8 @@ package final class UnitRunner<Key: Hashable> {
         _ key: Key, _ operation: UnitOperation, timeout: Duration, completion: @escaping (AgentOutcome) -> Void
     ) {
         let procedure = UnitProcedure(operation, timeout: timeout, usesDropIn: usesDropIns, at: .now())
-        runs[key] = Run(operation: operation, procedure: procedure, completion: completion)
+        runs[key] = Run(
+            operation: operation, procedure: procedure, pauses: loop.measurePauses(), completion: completion)
         if let reason = SystemdBus.isBooted ? Self.flaw(in: operation.unit) : SystemdBus.obstacle {
             return finishLater(key, UnitProcedure.outcome(of: operation.kind, withoutUnit: reason))
         }
@@ -96,6 +98,7 @@ package final class UnitRunner<Key: Hashable> {
 
     private func takeStep(_ key: Key, _ unit: UnitHistory) {
         guard let run = runs[key] else { return }
+        runs[key]?.procedure.paused(for: run.pauses.take())
         switch runs[key]?.procedure.next(unit, at: .now()) {
         case nil: break
         case .finish(let outcome): finish(key, outcome)
@@ -149,6 +152,10 @@ package final class UnitRunner<Key: Hashable> {
 
     private func finish(_ key: Key, _ failure: BusFailure) {
         guard let run = runs[key] else { return }
+        if failure == .timedOut, case let pause = run.pauses.take(), pause > .zero {
+            runs[key]?.procedure.paused(for: pause)
+            return advance(key)
+        }
         var outcome = run.procedure.unanswered
         if failure != .timedOut { (outcome.ending, outcome.errorOutput) = (.exited(1), failure.description) }
         finish(key, outcome)

@@ -311,10 +311,13 @@ final class ManagerDriver {
 
     private func arm(_ timer: ResourceManagerNode.Timer, after delay: Duration) {
         timers[timer].map(loop.cancel)
-        timers[timer] = loop.schedule(after: delay) { [unowned self] in
+        let fire = { [unowned self] in
             timers[timer] = nil
             process(.timerFired(timer))
         }
+        // A DC that has been paused must first read the results that have arrived meanwhile.
+        let isTimeout = if case .action = timer { true } else { false }
+        timers[timer] = isTimeout ? loop.scheduleTimeout(after: delay, fire) : loop.schedule(after: delay, fire)
     }
 
     private func stop() {

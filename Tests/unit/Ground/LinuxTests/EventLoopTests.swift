@@ -36,6 +36,19 @@ struct EventLoopTests {
         #expect(seen == Array(0..<1000))
     }
 
+    @Test func timeoutDoesNotCountAPauseAndCanStillBeCancelled() throws {
+        let loop = try EventLoop()
+        var fired: [String] = []
+        loop.scheduleTimeout(after: .seconds(1)) { fired.append("timeout") }
+        let cancelled = loop.scheduleTimeout(after: .milliseconds(900)) { fired.append("cancelled") }
+        usleep(1_200_000)
+        loop.runOnce(waitingAtMost: .zero)
+        #expect(fired.isEmpty)
+        loop.cancel(cancelled)
+        run(loop) { !fired.isEmpty }
+        #expect(fired == ["timeout"])
+    }
+
     @Test func timersFireInDeadlineOrderAndNeverEarly() throws {
         let loop = try EventLoop()
         let start = Instant.now()
