@@ -1,6 +1,8 @@
 /// Limits the number of concurrent actions: `batch-limit` for the cluster, `node-action-limit` for each node, and
 /// `migration-limit` for live migrations on each node. The limits are lower on heavily loaded nodes (see `LoadLevel`).
 ///
+/// Invariant: every running operation counts, whichever transition has started it.
+///
 /// - Source: Pacemaker Explained, "Cluster Options". A `batch-limit` of 0 means no limit.
 struct ActionLimits: Sendable {
     /// Returns the maximum number of concurrent actions on a node if `node-action-limit` is not set. This is twice the
@@ -14,6 +16,8 @@ struct ActionLimits: Sendable {
     private let nodeLimit: Int?
     private let loads: NodeLoads
     private let migrationLimit: Int
+    private var earlierCount = 0
+    private var earlier: [String: TransitionRun.Load] = [:]
 
     init(run: TransitionRun, options: ClusterOptions, loads: NodeLoads, memberCount: Int) {
         let configured = run.setting("batch-limit") ?? 0
@@ -24,16 +28,28 @@ struct ActionLimits: Sendable {
         nodeLimit = options.nodeActionLimit
     }
 
+    /// Counts an operation that an earlier transition has left running.
+    ///
+    /// - Parameter partner: For a step of a live migration, the node at its other end.
+    mutating func countEarlierOperation(on node: String, partner: String?) {
+        earlierCount += 1
+        earlier[node, default: .init()].running += 1
+        for end in partner.map({ [node, $0] }) ?? [] { earlier[end, default: .init()].migrations += 1 }
+    }
+
     /// Returns whether another operation may start on a node.
     ///
     /// - Parameters:
-    ///   - load: The node's current operations.
-    ///   - runningCount: The number of actions running on all nodes.
-    func admitOperation(
-        on node: String, isMigration: Bool, besides load: TransitionRun.Load, runningCount: Int
-    ) -> Bool {
-        if batchLimit > 0 && runningCount >= batchLimit || load.running >= limit(of: node) { return false }
-        return !isMigration || migrationLimit < 0 || load.migrations < migrationLimit
+    ///   - load: The node's operations in the current transition.
+    ///   - runningCount: The number of its actions that are running on all nodes.
+    func admitOperation(on node: String, besides load: TransitionRun.Load, runningCount: Int) -> Bool {
+        (batchLimit <= 0 || runningCount + earlierCount < batchLimit)
+            && load.running + (earlier[node]?.running ?? 0) < limit(of: node)
+    }
+
+    /// Returns whether a node may be an end of another live migration.
+    func admitMigration(on node: String, besides load: TransitionRun.Load) -> Bool {
+        migrationLimit < 0 || load.migrations + (earlier[node]?.migrations ?? 0) < migrationLimit
     }
 
     private func limit(of node: String) -> Int {

@@ -1,4 +1,5 @@
 import Basics
+import CIBReading
 import Executor
 import TransitionGraph
 
@@ -72,12 +73,19 @@ struct ActiveTransition: Sendable {
         with dispatcher: inout ActionDispatcher, in context: Controller.Context,
         into effects: inout [Controller.Effect]
     ) {
-        let held = blockedComponents(dispatcher.takenOver, in: context)
+        let earlier = context.inFlight.entries(exceptOf: run.id, from: context.settings.node)
+        let held = blockedComponents(by: earlier, dispatcher.takenOver, in: context)
         run.release(except: held)
         // After a result that this transition did not expect, no node may shut down before the next scheduler run.
         let isStale = !staleComponents.isEmpty
-        let limits = ActionLimits(
+        var limits = ActionLimits(
             run: run, options: context.options, loads: context.loads, memberCount: context.memberCount)
+        // This transition counts those that it has taken over, once it has reached them.
+        for entry in earlier where dispatcher.takenOver.action(entry.transitionKey).map(run.isRunning) != true {
+            limits.countEarlierOperation(
+                on: entry.remote ?? context.settings.name(of: entry.node) ?? "",
+                partner: migrationPartner(of: entry.request.operation) { entry.request[$0] })
+        }
         while let action = run.takeNext(
             within: limits, mayLeave: { !isStale && !context.isBusy($0) },
             obstacle: { held.isEmpty ? nil : context.components(of: $0).first(where: held.contains) })
@@ -94,10 +102,11 @@ struct ActiveTransition: Sendable {
     /// - The state of one of its resources has changed since the scheduler ran.
     /// - Another transition's action is still running on one of its resources. Recurring monitors do not count, because
     ///   any operation that changes the resource cancels them.
-    private func blockedComponents(_ takenOver: TakenOverActions, in context: Controller.Context) -> Set<Int> {
+    private func blockedComponents(
+        by earlier: [InFlightActions.Entry], _ takenOver: TakenOverActions, in context: Controller.Context
+    ) -> Set<Int> {
         var held = staleComponents
-        for entry in context.inFlight.entries(exceptOf: run.id, from: context.settings.node)
-        where !entry.recurs && takenOver.action(entry.transitionKey) == nil {
+        for entry in earlier where !entry.recurs && takenOver.action(entry.transitionKey) == nil {
             held.insert(context.dependencies.component(of: entry.resource))
             if let remote = entry.remote { held.insert(context.dependencies.component(of: remote)) }
         }

@@ -9,8 +9,9 @@ struct ReadyActions: Sendable {
         case nothing
         /// Waits until the limits allow another action on the node.
         case operation(node: String)
-        /// Waits until the limits allow both another action and another live migration on the node.
-        case migration(node: String)
+        /// Waits until the limits allow both another action and another live migration on the node, and on
+        /// the one at its other end.
+        case migration(node: String, partner: String)
         /// The queue for starting recurring monitors on a node. They wait until the concurrency limits allow another
         /// action and no other operation is queued for the node, because recovering resources is more urgent.
         case monitor(node: String)

@@ -14,7 +14,7 @@ struct TransitionRun: Sendable {
         /// Operations that are ready or running.
         var open = 0
         var running = 0
-        /// Running live migrations.
+        /// Running live migrations from or to the node.
         var migrations = 0
     }
 
@@ -90,6 +90,8 @@ struct TransitionRun: Sendable {
 
     func action(_ id: TransitionGraph.ActionID) -> TransitionGraph.Action? { indices[id].map { graph.actions[$0] } }
 
+    func isRunning(_ id: TransitionGraph.ActionID) -> Bool { indices[id].map { states[$0] == .running } ?? false }
+
     private func load(of node: String) -> Load { loads[node] ?? Load() }
 
     /// Returns the resource operations that wait for an action, directly or indirectly.
@@ -157,10 +159,10 @@ extension TransitionRun {
     private func isOpen(_ queue: ReadyActions.Queue, _ limits: ActionLimits, _ mayLeave: (String) -> Bool) -> Bool {
         switch queue {
         case .nothing: true
-        case .operation(let node):
-            limits.admitOperation(on: node, isMigration: false, besides: load(of: node), runningCount: runningCount)
-        case .migration(let node):
-            limits.admitOperation(on: node, isMigration: true, besides: load(of: node), runningCount: runningCount)
+        case .operation(let node): limits.admitOperation(on: node, besides: load(of: node), runningCount: runningCount)
+        case .migration(let node, let partner):
+            isOpen(.operation(node: node), limits, mayLeave)
+                && [node, partner].allSatisfy { limits.admitMigration(on: $0, besides: load(of: $0)) }
         case .monitor(let node):
             ready.first(of: .operation(node: node)) == nil && isOpen(.operation(node: node), limits, mayLeave)
         case .departure(let node) where node == dcName: runningCount == 0 && readyCount == 1 && mayLeave(node)
@@ -193,11 +195,14 @@ extension TransitionRun {
         states[index] = .running
         readyCount -= 1
         runningCount += 1
-        changeLoad(of: action) { load in
-            load.running += 1
-            if action.isMigration { load.migrations += 1 }
-        }
+        changeLoad(of: action) { $0.running += 1 }
+        countMigration(action, by: 1)
         return action
+    }
+
+    private mutating func countMigration(_ action: TransitionGraph.Action, by change: Int) {
+        guard case .migration(let node, let partner) = action.queue else { return }
+        for end in [node, partner] { loads[end, default: Load()].migrations += change }
     }
 
     private mutating func changeLoad(of action: TransitionGraph.Action, _ change: (inout Load) -> Void) {
@@ -242,21 +247,29 @@ extension TransitionRun {
         changeLoad(of: action) { load in
             load.open -= 1
             load.running -= 1
-            if action.isMigration { load.migrations -= 1 }
         }
+        countMigration(action, by: -1)
         return index
     }
 }
 
-extension TransitionGraph.Action {
-    fileprivate var isMigration: Bool { operation == "migrate_to" || operation == "migrate_from" }
+/// Returns the node at the other end of a step of a live migration, or `nil` for any other operation.
+func migrationPartner(of operation: String, attribute: (String) -> String?) -> String? {
+    switch operation {
+    case "migrate_to": attribute("CRM_meta_migrate_target") ?? ""
+    case "migrate_from": attribute("CRM_meta_migrate_source") ?? ""
+    default: nil
+    }
+}
 
+extension TransitionGraph.Action {
     /// The queue in which this action waits between becoming ready and being started. Pseudo-actions, and actions that
     /// the DC performs itself (except a node shutdown), are not delayed by any limit.
     fileprivate var queue: ReadyActions.Queue {
         if operation == "do_shutdown" { return .departure(node: node ?? "") }
         guard kind == .resource, let node else { return .nothing }
         if operation == "monitor", !isProbe { return .monitor(node: node) }
-        return isMigration ? .migration(node: node) : .operation(node: node)
+        let partner = migrationPartner(of: operation) { self[$0] }
+        return partner.map { .migration(node: node, partner: $0) } ?? .operation(node: node)
     }
 }
