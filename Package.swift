@@ -383,7 +383,8 @@ let laboratory = [
     library(
         "Simulation",
         [
-            "Agents", "AISNode", "AISServices", "APIMessages", "Basics", "CIB", "CorosyncConf", "CorosyncIPC",
+            "Agents", "AISNode", "AISServices", "APIMessages", "Basics", "CIB", "CIBReading", "CorosyncConf",
+            "CorosyncIPC",
             "CorosyncServices", "CRMCommands", "Executor", "Fencing", "Incidents", "JSONText", "Kronosnet", "Linux",
             "Messaging", "PacketCryptography", "Replication", "ResourceManager", "Scheduler", "Totem",
             "TransitionGraph", "WitnessProtocol", "XMLTree", argumentParser, heap,

@@ -66,7 +66,7 @@ is_restored
 stop_at_beta
 exits 0 beta "rm /run/broken; crm cluster start"
 wait_for 60 "beta to rejoin" shows "Online: .*beta"
-exits 0 alpha "crm maintenance off && crm maintenance on && crm cluster upgrade --abort"
+exits 0 alpha "crm node status-attr beta delete note && crm maintenance off && crm maintenance on && crm cluster upgrade --abort"
 said "are not restored.*maintenance mode stays on"
 ! placement | grep "set by hand" || fail "an outdated attribute was restored"
 exits 0 alpha "crm_attribute --name maintenance-mode --delete && crm --wait resource cleanup"

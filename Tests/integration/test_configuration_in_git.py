@@ -79,13 +79,12 @@ def test_deleted_group_stops_in_order_and_a_deleted_member_disturbs_no_other(pai
     assert n1.sh("cat /run/lab/stops").split() == ["cache", "app", "disk", "app", "volume"]
     assert "target-role" not in n1.sh("crm configure show")
 
-    n1.sh("crm configure apply - --allow-deletion --wait; : >/run/lab/stops", group("disk", "app", "cache"))
-    assert "restarts cache" in n1.sh("crm configure apply - --allow-deletion --wait 2>&1", group("cache"))
-    assert n1.sh("cat /run/lab/stops").split() == ["cache", "app", "disk"]
+    for delete in ("crm history undo", "crm --force configure delete disk app", "cibadmin --delete --xml-text '<group id=\"g\"/>'"):
+        n1.sh("crm configure apply - --allow-deletion --wait; : >/run/lab/stops", group("disk", "app"))
+        n1.sh(f"{delete}; crm_resource --wait")
+        assert n1.sh("cat /run/lab/stops").split() == ["app", "disk"]
 
-    n1.sh("crm configure apply - --wait", group("cache", "app"))
-    n1.start("sh", "-c", "until crm configure show | grep -q Stopped; do sleep 0.1; done; crm maintenance on")
-    assert "did not stop" in n1.sh("crm configure apply - --allow-deletion 2>&1", group("cache2", "app2"), status=107)
-    n1.sh("crm --wait maintenance off; crm --wait resource stop g; crm --wait configure delete g")
+    n1.sh("crm configure apply - --allow-deletion --wait", group("cache", "app"))
+    n1.sh("crm --wait resource stop g; crm --wait configure delete g")
     assert pair.locations("cache") == pair.locations("app") == []
     assert "target-role=Stopped" in n1.sh("crm configure delete app; crm history undo 2>&1")

@@ -91,7 +91,7 @@ def test_servers_are_validated_without_a_trace_retried_and_replaced_completely_a
         assert not before & set(host.sh(f"pgrep -x {pattern}").split())
 
 
-def test_file_system_and_container_are_retried(lab):
+def test_file_system_is_retried_but_a_container_whose_stop_nothing_verifies_is_not(lab):
     need("podman", "crun")
     host = lab.hosts[0]
     # A missing image would be a configuration error, which is never retried.
@@ -101,7 +101,9 @@ def test_file_system_and_container_are_retried(lab):
         primitive wiki ocf:heartbeat:podman params image=localhost/wiki run_opts='-v /usr:/usr:ro -v /var/local/source:/srv'""")
     assert lab.locations("data") == lab.locations("wiki") == []
     host.sh("mkdir /var/local/source; echo kept >/var/local/source/file")
-    eventually(lambda: runs(lab, "data", "wiki"), "the retries", seconds=180)
+    eventually(lambda: runs(lab, "data"), "the retry", seconds=180)
+    assert lab.locations("wiki") == [] and "next attempt" not in host.sh("crm status")
+    host.sh("crm resource cleanup wiki; crm_resource --wait")
     assert host.sh("cat /var/local/data/file; podman ps --format {{.Names}}").split() == ["kept", "wiki"]
 
 

@@ -5,7 +5,8 @@ from scenario import Scenario, is_chosen
 RESULTS = [*range(10), 190, 191, "hang"]
 # The scenarios in which the calls may differ, by the name under which docs/reference/differences.md explains that.
 DIFFERENCES = {"unimplemented-reload": ["*-reload-3"], "fenced-failure": ["*-stop-6"],
-               "degraded-action": ["promotable-start-190", "promotable-promote-190"]}
+               "degraded-action": ["promotable-start-190", "promotable-promote-190"],
+               "never-held": [f"promotable-probe-{result}" for result in (1, 3, 4, 6, "hang")]}
 AGENT = "primitive a ocf:lab:service params colour=red op monitor interval=1s"
 SHAPES = {
     "primitive": ("a", [AGENT + " {meta}", "location home a 10: n1"]),

@@ -67,6 +67,10 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     case deafenManager = "deafen-manager"
     /// Agents report that they have stopped a service, but leave it running.
     case ignoreStops = "ignore-stops"
+    /// The scheduler is not told what the nodes hold, nor how deleted resources were defined.
+    case trustAgents = "trust-agents"
+    /// The cluster is not told its `migration-limit`.
+    case hideMigrationLimit = "hide-migration-limit"
     /// No outage reaches the timeline.
     case hideOutages = "hide-outages"
     /// Disks lose the reservation of fencing tokens, and clocks are reset at every start.

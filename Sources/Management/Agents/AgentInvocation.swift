@@ -112,6 +112,14 @@ package enum JournalNote: Sendable, Equatable {
     case stopped(String)
     /// The resource's interrupted actions no longer matter.
     case settled(String)
+    /// Replaces a memory, which the journal does not interpret. An empty text deletes it.
+    case remember(Memory, String)
+
+    /// What a daemon remembers apart from single resources.
+    package enum Memory: String, Sendable, CaseIterable {
+        case attributes, mounts
+        case deletedResources = "deleted-resources"
+    }
 }
 
 /// Identifies an agent run. It is unique only within the executor or fencer that requested the run.

@@ -21,6 +21,8 @@ package struct AgentOutcome: Sendable, Equatable {
         case missing(String)
         /// The file exists but is not executable.
         case notExecutable(String)
+        /// The file exists, but the program in its `#!` line does not.
+        case interpreterMissing(String)
         /// A system call failed. The value names the call and the error.
         case refused(String)
         /// This node does not have the secret for the named parameter.

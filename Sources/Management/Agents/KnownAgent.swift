@@ -41,13 +41,15 @@ package struct KnownAgent: Sendable {
     /// Whether the resource is only an address. It provides no files, and moving it disturbs no service.
     package private(set) var isAddress = false
     package private(set) var traps: [Trap] = []
+    private var isStock = false
 
     /// - Parameter agent: `nil` for a resource whose agent is invalid.
     package init(_ agent: AgentReference?) {
         switch (agent?.standard, agent?.provider, agent?.type) {
         case (.systemd, _, _), (.stonith, _, _), (.ocf, "pacemaker", "remote"), (.ocf, "heartbeat", "Filesystem"),
-            (.ocf, "heartbeat", "podman"), (.ocf, "lockstep", "Container"):
+            (.ocf, "lockstep", "Container"):
             (leftovers, isRetried) = (.kept, true)
+        case (.ocf, "heartbeat", "podman"): leftovers = .kept
         case (.ocf, "lockstep", "VirtualIP"), (.ocf, "heartbeat", "IPaddr2"):
             (leftovers, isRetried, isAddress) = (.launchedEnd, true, true)
         case (.ocf, "lockstep", "PostgreSQL"):
@@ -66,6 +68,18 @@ package struct KnownAgent: Sendable {
         case (.ocf, "heartbeat", "symlink"): traps = [.matchesTargetAsPattern]
         default: break
         }
+        isStock = agent?.provider == "heartbeat"
+    }
+
+    /// Returns whether a resource that has failed on every node is tried again on one of them, without being asked to.
+    ///
+    /// Invariant: a stock agent is retried only where Lockstep verifies its stops, by the kernel's list of its processes,
+    /// its address or its mount. Its next release may report a stop that it has not made.
+    ///
+    /// - Parameter setting: The resource's meta-attribute `leftover-processes`.
+    package func isRetried(onRemoteNode isRemote: Bool, leftovers setting: String?) -> Bool {
+        let isVerified = !isRemote && (leftovers == .kept || isAddress || leftovers(setting: setting) != .kept)
+        return isRetried && (!isStock || isVerified)
     }
 
     /// Returns what happens to a resource's leftovers, given its meta-attribute `leftover-processes`.

@@ -40,6 +40,12 @@ package struct OperationEvaluation: Sendable, Equatable {
         return isProbe && (status == .notInstalled || status == .done && absent.contains(code))
     }
 
+    /// Whether the agent could not be launched, or has refused to work with this node or these parameters.
+    package var isRefusal: Bool {
+        let refusals: [ResultCode] = [.invalidParameter, .insufficientPrivileges, .notInstalled, .notConfigured]
+        return status != .pending && refusals.contains(code)
+    }
+
     /// Whether the resource is in the expected state but is likely to fail soon.
     package var isDegraded: Bool { status == .done && code != code.withoutDegradation && !isFailure }
 }

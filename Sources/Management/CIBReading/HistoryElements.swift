@@ -24,8 +24,8 @@ extension XMLElement {
 /// The `crm-debug-origin` of the history entries that Lockstep writes.
 package let lockstepOrigin = "lockstep"
 
-/// History that a node has reported when it joined. It says how the resource was last seen, which may have changed
-/// while no monitor ran, so the scheduler confirms it with a probe before it acts on the resource.
+/// History from before a time in which the cluster was not looking: the node was away, or the resource in maintenance.
+/// The scheduler confirms it with a probe before it acts on the resource, or on any that is related to it.
 package enum UnverifiedHistory {
     /// The attribute of the `lrm_resource` element. It is `true` until that probe has run.
     package static let attribute = "unverified"

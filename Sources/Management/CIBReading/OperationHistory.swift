@@ -24,8 +24,8 @@ package struct RecordedResource: Sendable {
 
     package var mayBePromoted: Bool { endsPromoted(history) }
 
-    /// Whether it has failed, and has not been recovered.
-    package var hasFailed: Bool { unrecoveredFailure(in: history) != nil }
+    /// Whether it has failed and has not been recovered, or does not seem to run.
+    package var hasFailed: Bool { unrecoveredFailure(in: history) != nil || lastAction(in: history)?.hold == .unseen }
 }
 
 /// The properties of an `lrm_rsc_op` element.
@@ -53,11 +53,12 @@ package func mayEndActive(_ history: [XMLElement]) -> Bool {
     for record in history.reversed() {
         let result = recordedResult(record).withoutDegradation
         switch record["operation"] {
-        case "stop": return result != .ok
+        case "stop": return record.hold?.isHeld ?? (result != .ok)
         // A resource that a recurring monitor has found stopped must still be cleaned up by its stop action.
         case "monitor" where !record.isRecurringOperation:
+            if let hold = record.hold { return hold.isHeld }
             if !record.isPendingOperation { return !OperationEvaluation(recorded: record).foundNothing }
-        case "start", "promote", "demote", "migrate_to", "migrate_from": return true
+        case "start", "promote", "demote", "migrate_to", "migrate_from": return record.hold?.isHeld ?? true
         case "monitor": if result == .ok || result == .runningPromoted { return true }
         default: continue
         }
@@ -69,6 +70,8 @@ package func mayEndActive(_ history: [XMLElement]) -> Bool {
 /// failed promote or demote counts as promoted. `history` must be sorted oldest first.
 package func endsPromoted(_ history: [XMLElement]) -> Bool {
     for record in history.reversed() {
+        // An agent that could not be launched has changed nothing.
+        if record.hold == .promoted, OperationEvaluation(recorded: record).status == .notInstalled { return true }
         let result = recordedResult(record).withoutDegradation
         switch record["operation"] {
         case "promote": return true
@@ -102,6 +105,17 @@ package func unrecoveredFailure(in history: [XMLElement]) -> XMLElement? {
         }
     }
     return failure
+}
+
+/// Returns whether the result of a probe may replace a history, which must be sorted oldest first.
+///
+/// It must not hide a running action, half a migration, or a failure that the cluster has yet to respond to. A failed
+/// probe says only that the state is in doubt.
+package func mayBeVerified(_ history: [XMLElement]) -> Bool {
+    let failure = unrecoveredFailure(in: history)
+    return (failure == nil || failure?["operation"] == "monitor" && failure?.isRecurringOperation == false)
+        && !history.contains { $0.isPendingOperation && !$0.isRecurringOperation }
+        && lastAction(in: history)?["operation"] != "migrate_to"
 }
 
 /// Compares two history entries chronologically. The result is negative if the first is older.

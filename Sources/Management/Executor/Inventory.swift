@@ -8,7 +8,8 @@ package import XMLTree
 /// The executor keeps it, so it does not depend on which CIB wins when partitions merge. A node reports it whenever it
 /// joins. The journal has a copy for the next daemon, until the host reboots.
 ///
-/// Invariant: a resource is listed before any agent can start it, and until an agent has found it stopped.
+/// Invariant: a resource is listed before any agent or migration can start it, and until a stop has succeeded. See
+/// `ResourceHold`.
 package struct Inventory: Sendable, Equatable {
     private var items: [String: InventoryItem] = [:]
 
@@ -36,7 +37,7 @@ package struct Inventory: Sendable, Equatable {
     ///   - parameters: Those with which resources were probably started there.
     package init(histories: [XMLElement], parameters: [String: [XMLElement.Attribute]]) {
         for element in histories {
-            guard let id = element.id, var item = InventoryItem(element), item.mayBeActive else { continue }
+            guard let id = element.id, var item = InventoryItem(element), item.needsStop else { continue }
             if let parameters = parameters[id] { item.suggest(parameters) }
             item.inherit(doubts: false)
             items[id] = item
@@ -49,6 +50,9 @@ package struct Inventory: Sendable, Equatable {
     package var releases: [JournalNote] {
         items.filter(\.value.isReleased).map { .active($0, item: $1.stored(id: $0).compact()) }
     }
+
+    /// Returns whether a resource needs a stop here.
+    package func contains(_ resource: String) -> Bool { items[resource]?.needsStop == true }
 
     var lastCall: Int32 { items.values.map(\.lastCall).max() ?? 0 }
 
@@ -87,7 +91,7 @@ package struct Inventory: Sendable, Equatable {
         change(&item)
         items[resource] = item.isWorthKeeping ? item : nil
         if item == old { return nil }
-        if !item.endsWithDaemon, item.mayBeActive {
+        if !item.endsWithDaemon, item.needsStop {
             return .active(resource, item: item.stored(id: resource).compact())
         }
         return old?.endsWithDaemon == false ? .stopped(resource) : nil

@@ -5,12 +5,27 @@ internal import XMLTree
 
 /// What a node knows about one resource: how it runs there, and its latest results.
 struct InventoryItem: Sendable, Equatable {
+    enum LastResort {
+        /// The stop is tried with the configured parameters instead of the recorded ones.
+        case stopAsConfigured
+        /// The resource has been deleted, and counts as stopped.
+        case giveUp
+    }
+
     private(set) var agent: AgentReference
     /// The parameters that it runs with. Secrets appear only as placeholders. The value is `nil` if the item comes from
     /// the CIB, which has only their digest.
     private(set) var parameters: [XMLElement.Attribute]?
-    /// Whether only failed probes have had `parameters`, which may therefore be a mistake.
-    private var hasOnlyFailedProbes = false
+    /// The meta-attributes by which its agent knows that it is part of a clone. A deleted resource has no others.
+    private var cloneSettings: [XMLElement.Attribute] = []
+    /// It is never `promoted`; `isPromoted` says that.
+    private var hold = ResourceHold.none
+    /// Whether a start is running, before which the node had nothing to stop.
+    private var isFirstStart = false
+    /// What is done if the agent refuses to work again, after an administrator has cleaned up such a failure. No stop
+    /// could ever succeed otherwise.
+    private(set) var lastResort: LastResort?
+    private(set) var migration: String?
     /// Its `lrm_rsc_op` entries. An action that is running has a pending one, whatever `record-pending` says.
     private(set) var records: [XMLElement] = []
     private(set) var isPromoted = false
@@ -19,33 +34,42 @@ struct InventoryItem: Sendable, Equatable {
     /// The target of the health check that has passed since it was started.
     var passedCheck: String?
 
+    private static let cloneSettingPrefixes = ["clone", "globally_unique", "master_", "promoted_"].map {
+        "CRM_meta_" + $0
+    }
+
     init(_ request: OperationRequest) {
-        (agent, parameters, hasOnlyFailedProbes) = (request.agent, request.parameters, request.isProbe)
+        agent = request.agent
+        adopt(request)
     }
 
     // MARK: - State
 
     private var history: [XMLElement] { sortedHistory(records) }
 
-    var mayBeActive: Bool { mayEndActive(history) }
+    var mayBeActive: Bool { endsWithDaemon ? mayEndActive(history) : hold.isHeld }
+
+    /// Whether a stop is due before the resource may start again.
+    var needsStop: Bool { mayBeActive || hold == .suspected && !endsWithDaemon }
+
+    /// The hold as history entries show it.
+    var recordedHold: ResourceHold? { endsWithDaemon ? nil : hold == .started && isPromoted ? .promoted : hold }
 
     /// Whether it runs, as far as the results tell, and no action is about to change that.
     var isSteady: Bool {
         let history = history
-        return mayEndActive(history) && unrecoveredFailure(in: history) == nil
-            && !history.contains { $0.isPendingOperation && !$0.isRecurringOperation }
-            && lastAction(in: history)?["operation"] != "migrate_to"
+        return mayBeActive && hold != .unseen && unrecoveredFailure(in: history) == nil
+            && CIBReading.mayBeVerified(history)
     }
 
-    /// Whether a probe may replace its history. That would hide a running action, half a migration, or a failure that
-    /// the cluster must respond to, but a failed probe says only that the state is in doubt.
-    var mayBeVerified: Bool { isSteady || unrecoveredFailure(in: history)?.isProbe == true && mayBeActive }
+    /// Whether it may be active, and a probe may replace its history.
+    var mayBeVerified: Bool { mayBeActive && CIBReading.mayBeVerified(history) }
 
     /// Whether a probe could not tell the cluster everything that the item does.
-    var isWorthKeeping: Bool { mayBeActive || records.contains(where: \.outlastsStop) }
+    var isWorthKeeping: Bool { needsStop || records.contains(where: \.outlastsStop) }
 
     /// Whether it ends with the daemon, as fence devices and connections to remote nodes do.
-    var endsWithDaemon: Bool { agent.standard == .stonith || agent.isConnection }
+    var endsWithDaemon: Bool { agent.endsWithDaemon }
 
     /// Returns whether its last failure, which may have been recovered, was one of this operation.
     func hasFailed(_ key: OperationKey) -> Bool {
@@ -71,15 +95,11 @@ struct InventoryItem: Sendable, Equatable {
 
     /// Returns the request with the parameters that the resource runs with. The configuration may have changed since.
     func restoringParameters(of request: OperationRequest) -> OperationRequest {
-        guard let parameters, !isCorrected(by: request) else { return request }
+        guard let parameters else { return request }
         var request = request
-        request.attributes = parameters + request.attributes.filter { $0.name.hasPrefix("CRM_meta_") }
+        let meta = request.attributes.filter { $0.name.hasPrefix("CRM_meta_") }
+        request.attributes = parameters + meta + cloneSettings.filter { request[$0.name] == nil }
         return request
-    }
-
-    /// A request for a deleted resource has no parameters, and corrects nothing.
-    private func isCorrected(by request: OperationRequest) -> Bool {
-        hasOnlyFailedProbes && request.agent == agent && request.parameters.contains { $0.name != "crm_feature_set" }
     }
 
     /// Returns the probe that would find the resource as it was started, or `nil` if `probe` would do that already.
@@ -87,24 +107,41 @@ struct InventoryItem: Sendable, Equatable {
         func digest(_ parameters: [XMLElement.Attribute]) -> [String] {
             parameters.filter { $0.name != "crm_feature_set" }.map { "\($0.name)=\($0.value)" }.sorted()
         }
-        guard let parameters, agent != probe.agent || digest(parameters) != digest(probe.parameters), mayBeActive,
-            !isCorrected(by: probe)
-        else { return nil }
+        guard let parameters, needsStop, agent != probe.agent || digest(parameters) != digest(probe.parameters) else {
+            return nil
+        }
         var original = restoringParameters(of: probe)
         original.agent = agent
         return original
     }
 
-    /// Whether a probe has found the resource healthy, in its role and with its parameters.
+    /// Whether a probe has found what both the item and the scheduler expect: a healthy resource in its role and with its
+    /// parameters, or none.
     func isConfirmed(by probe: OperationResult) -> Bool {
-        isSteady && probe.status == .done && probe.code == (isPromoted ? .runningPromoted : .ok)
-            && probeAsStarted(probe.request) == nil
+        guard probe.status == .done else { return false }
+        if probe.request.expectedCode == .notRunning {
+            return probe.code == .notRunning && (!needsStop || hold == .unseen)
+        }
+        return isSteady && probe.code == (isPromoted ? .runningPromoted : .ok) && probeAsStarted(probe.request) == nil
     }
 
-    /// Updates the parameters and the role from a result, which may be pending.
+    /// Notes that another node is about to send the resource here. It may arrive even if that migration fails.
+    mutating func expect(_ migration: OperationRequest) {
+        if !hold.isHeld { adopt(migration) }
+        (hold, isPromoted, self.migration) = (.unseen, false, migration.migration)
+    }
+
+    private mutating func adopt(_ request: OperationRequest) {
+        (agent, parameters, lastResort) = (request.agent, request.parameters, nil)
+        cloneSettings = request.attributes.filter { each in
+            Self.cloneSettingPrefixes.contains(where: each.name.hasPrefix)
+        }
+    }
+
+    /// Updates the hold, the parameters and the role from a result, which may be pending, and adds the hold to it.
     ///
-    /// For a promote, a demote or an unimplemented reload, it also rewrites `result` to show the parameters that the
-    /// resource really runs with, so that the scheduler still sees the difference from the configuration.
+    /// For a promote or an unimplemented reload, it also rewrites `result` to show the parameters that the resource
+    /// really runs with, so that the scheduler still sees the difference from the configuration.
     mutating func learn(from result: inout OperationResult) {
         if result.request.isReload {
             result.reloadRecordedAs = isPromoted ? "promote" : "start"
@@ -115,25 +152,63 @@ struct InventoryItem: Sendable, Equatable {
             }
         }
         let request = result.request
-        if ["promote", "demote"].contains(request.operation) { result.request = restoringParameters(of: request) }
-        guard request.interval == .zero else { return }
-        isReleased = false
+        if request.operation == "promote" { result.request = restoringParameters(of: request) }
+        let sightings: [ResultCode] = [.ok, .runningPromoted, .failedPromoted]
+        if request.operation == "monitor", result.status == .done, sightings.contains(result.code.withoutDegradation) {
+            if !hold.isHeld { adopt(request) }
+            hold = .started
+        }
+        if request.interval == .zero {
+            isReleased = false
+            if request.isProbe { learn(fromProbe: result) } else { learn(fromAction: result) }
+        }
+        (result.hold, result.migration) = (recordedHold, endsWithDaemon ? nil : migration)
+    }
+
+    private mutating func learn(fromProbe result: OperationResult) {
+        let judgement = result.judgement
+        let isHealthy = result.status == .done && !judgement.isFailure
+        if !needsStop || isHealthy && !judgement.foundNothing { adopt(result.request) }
+        if isHealthy { isPromoted = result.code.withoutDegradation == .runningPromoted }
+        guard judgement.foundNothing else {
+            if hold == .none, judgement.isFailure { hold = .suspected }
+            return
+        }
+        if !hold.isHeld || result.request.stopsUnit && result.code == .notRunning {
+            hold = .none
+        } else if result.status != .notInstalled {
+            // An agent that could not be launched has said nothing.
+            hold = .unseen
+        }
+    }
+
+    private mutating func learn(fromAction result: OperationResult) {
+        let (request, isPending) = (result.request, result.status == .pending)
+        let isSuccess = result.status == .done && !result.judgement.isFailure
+        let countsAsSuccess = isSuccess || !isPending && request.ignoresFailure
         switch request.operation {
         case "start", "migrate_from":
             // Even one that fails, or is cut short, may have used these parameters.
-            (agent, parameters, isPromoted) = (request.agent, request.parameters, false)
-            hasOnlyFailedProbes = false
-            if result.status == .pending { passedCheck = nil }
+            adopt(request)
+            if isPending { (isFirstStart, passedCheck) = (!hold.isHeld && request.operation == "start", nil) }
+            let hasDoneNothing = isFirstStart && result.judgement.isRefusal && !countsAsSuccess
+            hold = !hasDoneNothing ? .started : result.status == .notInstalled ? .none : .suspected
+            isPromoted = false
+            if request.operation == "start" { migration = nil }
             records.removeAll { $0["operation"] == "migrate_to" }
-        case _ where result.status != .done || result.judgement.isFailure:
-            if request.isProbe, isCorrected(by: request) { parameters = request.parameters }
-            // An agent that hangs, or sees a role, has probably found something.
-            if result.status == .timedOut || result.code == .failedPromoted { hasOnlyFailedProbes = false }
-        case "reload", "reload-agent": parameters = request.parameters
-        case "monitor":
-            (agent, parameters, hasOnlyFailedProbes) = (request.agent, request.parameters, false)
-            isPromoted = result.code.withoutDegradation == .runningPromoted
-        case "promote", "demote": isPromoted = request.operation == "promote"
+        case "stop" where countsAsSuccess:
+            (hold, isPromoted) = (.none, false)
+            records.removeAll(where: \.isFinishedMigrationStep)
+        case "stop":
+            // The cluster may know more than this inventory, as when another member has the remote node's connection.
+            if hold == .none, !isPending { hold = result.judgement.isRefusal ? .suspected : .started }
+        case "migrate_to":
+            migration = request.migration
+            hold = countsAsSuccess && migration != nil ? .unseen : .started
+        case "promote", "demote":
+            if request.operation == "promote" { hold = .started }
+            if isSuccess { isPromoted = request.operation == "promote" }
+        case "reload", "reload-agent": if isSuccess { parameters = request.parameters }
         default: break
         }
     }
@@ -154,13 +229,22 @@ struct InventoryItem: Sendable, Equatable {
     // MARK: - Starting over
 
     /// Drops its failures and monitors, but keeps what shows that it may be active. A running action stays as it is.
-    mutating func clearFailures() {
+    ///
+    /// A deleted resource is released, unless the cluster has been unable to run its agent. Its stop is then tried again.
+    mutating func clearFailures(isDeleted: Bool) {
         let history = history
-        guard mayEndActive(history), let last = lastAction(in: history) ?? history.last else {
+        let refusal = unrecoveredFailure(in: history).flatMap { OperationEvaluation(recorded: $0).isRefusal ? $0 : nil }
+        isReleased = isDeleted && (refusal == nil || !mayBeActive)
+        if mayBeActive, let refusal {
+            lastResort = isDeleted ? .giveUp : refusal["operation"] == "stop" ? .stopAsConfigured : lastResort
+        }
+        guard mayBeActive, let last = lastAction(in: history) ?? history.last else {
+            // A suspicion lasts until a stop has been tried with its parameters.
+            if let last = lastAction(in: history), last["operation"] == "stop", last.isFailure { hold = .none }
             return records = []
         }
         records.removeAll { $0.isRecurringOperation || $0.isFailure }
-        if last.isRecurringOperation || last.isFailure { record([probe(replacing: last, problem: nil)]) }
+        if last.isRecurringOperation || last.isFailure { recordProbe(replacing: last, problem: nil) }
     }
 
     /// Turns the item into what a new executor can know. The monitors and actions have ended with the old one, so only
@@ -171,6 +255,8 @@ struct InventoryItem: Sendable, Equatable {
         let history = history
         guard let last = lastAction(in: history) ?? history.last else { return }
         let failure = unrecoveredFailure(in: history)
+        // The probe after the join finds it, with these parameters too.
+        if hold == .suspected { return records = [] }
         if last["operation"] == "migrate_to" {
             // No probe of this node shows how far the migration has come on its target.
             records = [last.isPendingOperation ? ended(last, code: .genericError, reason: "it was interrupted") : last]
@@ -183,23 +269,24 @@ struct InventoryItem: Sendable, Equatable {
             last.isPendingOperation
             ? "lockstepd ended during the \(last["operation"] ?? "") action"
             : isDead ? nil : failure.map { $0["exit-reason"] ?? "" }
-        if problem != nil || last.isRecurringOperation {
-            record([probe(replacing: last, problem: doubts ? problem : nil)])
+        if problem != nil || records.isEmpty || last.isRecurringOperation {
+            recordProbe(replacing: last, problem: doubts ? problem : nil)
         }
     }
 
-    /// Returns the entry of a probe that has found the resource in its role, or failed if there is a `problem`.
-    private func probe(replacing last: XMLElement, problem: String?) -> XMLElement {
+    /// Records a probe that has found the resource as the item has it, or has failed if there is a `problem`.
+    private mutating func recordProbe(replacing last: XMLElement, problem: String?) {
         let key = last["operation_key"] ?? ""
         let resource = key.dropLast("_\(last["operation"] ?? "")_\(last["interval"] ?? "")".count)
-        let expected: ResultCode = isPromoted ? .runningPromoted : .ok
+        let expected: ResultCode = hold == .unseen ? .notRunning : isPromoted ? .runningPromoted : .ok
         var entry = last
         for (name, value) in [
             ("id", "\(resource)_last_0"), ("operation_key", "\(resource)_monitor_0"), ("operation", "monitor"),
             ("interval", "0"), ("transition-key", "0:-1:\(expected.rawValue):00000000-0000-0000-0000-000000000000"),
         ] { entry[name] = value }
         let code = problem == nil ? expected : isPromoted ? .failedPromoted : .genericError
-        return ended(entry, code: code, reason: problem ?? "")
+        entry[ResourceHold.attribute] = recordedHold?.rawValue
+        record([ended(entry, code: code, reason: problem ?? "")])
     }
 
     private func ended(_ entry: XMLElement, code: ResultCode, reason: String) -> XMLElement {
@@ -220,12 +307,22 @@ extension InventoryItem {
     init?(_ element: XMLElement) {
         guard let agent = AgentReference(of: element) else { return nil }
         self.agent = agent
-        parameters = element.child("parameters")?.children.map { .init($0["name"] ?? "", $0["value"] ?? "") }
+        parameters = element.child("parameters").map(Self.pairs)
+        cloneSettings = element.child("clone").map(Self.pairs) ?? []
         records = element.children("lrm_rsc_op").filter { $0["operation"] != "notify" }
         isPromoted = endsPromoted(history)
         isReleased = element["released"] == "true"
-        hasOnlyFailedProbes = element["only-failed-probes"] == "true"
+        let last = lastAction(in: history)
+        let recorded = element[ResourceHold.attribute].flatMap(ResourceHold.init) ?? last?.hold
+        hold =
+            recorded.flatMap { $0.isInDoubt ? $0 : nil }
+            ?? (recorded == .started || mayEndActive(history) ? .started : .none)
+        migration = last?[migrationAttribute]
         passedCheck = element["passed-check"]
+    }
+
+    private static func pairs(in set: XMLElement) -> [XMLElement.Attribute] {
+        set.children.map { .init($0["name"] ?? "", $0["value"] ?? "") }
     }
 
     /// Takes the parameters that the resource is thought to run with, if its history has their digest.
@@ -241,13 +338,18 @@ extension InventoryItem {
     func stored(id: String) -> XMLElement {
         var element = XMLElement.history(of: id, agent: agent, entries: records)
         element["released"] = isReleased ? "true" : nil
-        element["only-failed-probes"] = hasOnlyFailedProbes ? "true" : nil
+        element[ResourceHold.attribute] = hold.rawValue
         element["passed-check"] = passedCheck
-        if let pairs = parameters?.map({ XMLElement("nvpair", ["name": $0.name, "value": $0.value]) }) {
-            element.children.append(XMLElement("parameters", children: pairs))
+        for (name, set) in [("parameters", parameters), ("clone", cloneSettings.isEmpty ? nil : cloneSettings)] {
+            guard let pairs = set?.map({ XMLElement("nvpair", ["name": $0.name, "value": $0.value]) }) else { continue }
+            element.children.append(XMLElement(name, children: pairs))
         }
         return element
     }
+}
+
+extension AgentReference {
+    var endsWithDaemon: Bool { standard == .stonith || isConnection }
 }
 
 extension XMLElement {

@@ -29,6 +29,8 @@ package struct OperationExecutor: Sendable {
         /// A resource was cleaned up. Its recurring operations are cancelled until a later transition schedules them
         /// again. If it has been deleted from the configuration, the cluster no longer stops it.
         case historyForgotten(resource: String, isDeleted: Bool = false)
+        /// Another node has been asked to migrate a resource to this one. The request is its `migrate_to`.
+        case migrationBegan(OperationRequest)
         /// The connection to a remote node has ended without an operation, because another member has taken it over.
         case endedElsewhere(resource: String)
         /// The CIB lacks the last result of this recurring operation, so the next one must be reported in any case.
@@ -51,6 +53,8 @@ package struct OperationExecutor: Sendable {
         case cancel(Timer)
         /// The operation was accepted and can be recorded in the history with status `.pending`.
         case began(OperationResult)
+        /// An entry for the history that says that a resource is about to arrive. Nothing waits for it.
+        case expects(OperationResult)
         /// A result to record in the history.
         case finished(OperationResult)
         /// A recurring or queued operation was cancelled and will not be reported again. A recurring operation's
@@ -131,11 +135,9 @@ package struct OperationExecutor: Sendable {
             let effects = resources[resource]?.triggerMonitor(by: event.activity, at: now) ?? []
             return effects + dispatch(resource, moment)
         case .historyForgotten(let resource, let isDeleted):
-            let notes = updateInventory(resource) { item in
-                item.clearFailures()
-                item.isReleased = isDeleted
-            }
+            let notes = updateInventory(resource) { $0.clearFailures(isDeleted: isDeleted) }
             return notes + (resources[resource]?.cancelRecurring() ?? [])
+        case .migrationBegan(let request): return expect(request, moment)
         case .endedElsewhere(let resource):
             inventory.remove(resource)
             return resources[resource]?.cancelRecurring() ?? []
@@ -176,14 +178,16 @@ package struct OperationExecutor: Sendable {
             settings.servesIPCClients ? request.operation == "stop" && request.interval == .zero : request.changesState
         if endsRecurring, !request.isServiceReload { effects += queue.cancelRecurring() }
         var alternatives: [OperationRequest] = []
-        if request.operation == "stop" || request.isServiceReload {
+        if ["stop", "demote"].contains(request.operation) || request.isServiceReload || request.verifies == .deleted {
             request = inventory[request.resource]?.restoringParameters(of: request) ?? request
+            let hasSecondChoice =
+                request.operation == "stop" && inventory[request.resource]?.lastResort == .stopAsConfigured
+            if hasSecondChoice, requested.parameters != request.parameters { alternatives = [requested] }
         } else if request.isProbe, let original = inventory[request.resource]?.probeAsStarted(request) {
             // With other parameters, an agent may not see the running copy. After a refresh, those in the configuration
             // come first, because that is how administrators adopt a change that they have made by hand. They also
             // have the last word, because an objection to the old ones must not ban the node.
-            alternatives =
-                request.verifies == nil ? [original, request] : request.verifies == .configured ? [request] : []
+            alternatives = request.verifies == nil ? [original, request] : [request]
             if request.verifies != nil { request = original }
         }
         var operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
@@ -191,12 +195,36 @@ package struct OperationExecutor: Sendable {
         // The pending entry of a monitor would replace the success that shows its last failure to be over.
         let hidesRecovery =
             operation.isRecurring && !request.startsLate && inventory[request.resource]?.hasFailed(request.key) == true
-        if request.isRecordedAsPending, !hidesRecovery { effects.append(.began(pending(request, at: moment.wallTime))) }
+        if request.isRecordedAsPending, !hidesRecovery { effects.append(.began(announcement(of: request, moment))) }
         effects += queue.insert(operation)
         resources[request.resource] = queue
         let fetch = fetchMetadata(request)
         // Start the operation before the metadata run, because the transition is waiting for it.
         return effects + dispatch(request.resource, moment) + fetch
+    }
+
+    /// Returns the pending result of a request that has been accepted, with the hold that it will have while it runs.
+    private func announcement(of request: OperationRequest, _ moment: Moment) -> OperationResult {
+        var result = pending(request, at: moment.wallTime)
+        guard !settings.servesIPCClients else { return result }
+        var (item, running) = (inventory[request.resource] ?? InventoryItem(request), result)
+        item.learn(from: &running)
+        (result.hold, result.migration) = (running.hold, running.migration)
+        return result
+    }
+
+    /// Makes this node hold a resource that is migrating to it. The history shows that as a probe that has found nothing.
+    private mutating func expect(_ migration: OperationRequest, _ moment: Moment) -> [Effect] {
+        guard inventory[migration.resource]?.migration != migration.migration, !migration.agent.endsWithDaemon
+        else { return [] }
+        let notes = updateInventory(migration.resource, creatingFrom: migration) { $0.expect(migration) }
+        let probe = OperationRequest(
+            resource: migration.resource, agent: migration.agent, operation: "monitor",
+            attributes: migration.parameters, transitionKey: OperationRequest.ownProbeKey)
+        var result = OperationResult(
+            request: probe, callID: nextCall(), status: .done, code: .notRunning, lastRun: moment.wallTime,
+            lastChange: moment.wallTime)
+        return notes + record(&result) + [.expects(complete(result))]
     }
 
     private mutating func cancel(_ key: OperationKey, _ moment: Moment) -> [Effect] {
@@ -308,7 +336,8 @@ package struct OperationExecutor: Sendable {
                 if passed != inventory[resource]?.passedCheck {
                     effects += updateInventory(resource) { $0.passedCheck = passed }
                 }
-                if verdict.findsNothing, let alternative = queue.tryAlternative(index, at: moment.now) {
+                let isInconclusive = operation.request.isProbe ? verdict.findsNothing : verdict.rejectsParameters
+                if isInconclusive, let alternative = queue.tryAlternative(index, at: moment.now) {
                     effects += fetchMetadata(alternative)
                 } else {
                     effects += review(&queue, index, verdict, outcome, of: standard, times, moment)
@@ -325,11 +354,15 @@ package struct OperationExecutor: Sendable {
         of standard: AgentStandard, _ times: Operation.Times, _ moment: Moment
     ) -> [Effect] {
         var (verdict, request) = (verdict, queue.operations[index].request)
-        if request.verifies == .deleted, verdict.status == .done,
-            [.invalidParameter, .notConfigured].contains(verdict.code)
+        // Without its agent, the node cannot have started anything.
+        if request.operation == "stop", verdict.status == .notInstalled, !settings.servesIPCClients,
+            inventory[request.resource]?.mayBeActive != true
         {
-            // Its secrets may be gone with its definition. That does not show that it has stopped.
-            verdict = OutcomeTranslation(.done, request.expectedCode)
+            verdict = OutcomeTranslation(.done, .ok)
+        }
+        let judgement = OperationEvaluation(status: verdict.status, code: verdict.code, expected: .ok, isProbe: false)
+        if inventory[request.resource]?.lastResort == .giveUp, judgement.isRefusal, request.operation != "start" {
+            verdict = OutcomeTranslation(.done, request.operation == "monitor" ? .notRunning : .ok)
         }
         let isSettled = interrupted.review(&verdict, of: request, isUnit: standard == .systemd, at: moment.now)
         var (isHeld, effects) = (false, [Effect]())
@@ -359,7 +392,8 @@ package struct OperationExecutor: Sendable {
         let isNews = queue.conclude(index, result) || settings.servesIPCClients
         var effects: [Effect] = []
         if result.request.verifies != nil {
-            result.confirmsHistory = inventory[result.request.resource]?.isConfirmed(by: result) ?? false
+            let item = inventory[result.request.resource] ?? InventoryItem(result.request)
+            result.confirmsHistory = item.isConfirmed(by: result)
             // Their later results would seem to be older than the probe, because they keep their call IDs.
             if !result.confirmsHistory { effects += queue.cancelRecurring() }
         }
@@ -385,7 +419,10 @@ package struct OperationExecutor: Sendable {
             request.operation != "notify"
         else { return [] }
         // Most probes find nothing.
-        if request.isProbe, result.code == .notRunning, inventory[request.resource] == nil { return [] }
+        if request.isProbe, result.code == .notRunning, inventory[request.resource] == nil {
+            if !request.agent.endsWithDaemon { result.hold = ResourceHold.none }
+            return []
+        }
         let (metadata, node) = (metadata[request.agent], settings.nodeName)
         return updateInventory(request.resource, creatingFrom: request) { item in
             item.learn(from: &result)

@@ -113,6 +113,8 @@ package struct OperationRecord: Sendable, Equatable {
                 "queue-time": String(result.queueTime.milliseconds),
                 "migrate_source": isMigration ? request["CRM_meta_migrate_source"] : nil,
                 "migrate_target": isMigration ? request["CRM_meta_migrate_target"] : nil,
+                migrationAttribute: result.migration,
+                ResourceHold.attribute: result.hold?.rawValue,
                 "op-digest": result.digests.all,
                 "op-force-restart": result.digests.restartParameters,
                 "op-restart-digest": result.digests.restart,

@@ -19,6 +19,12 @@ package struct OperationRequest: Sendable, Equatable {
     package var shutdownLock: Int64?
     /// Whether a probe of a systemd unit stops the unit first. The node that runs the probe sets this.
     package var stopsUnit = false
+    /// For `migrate_to`, the identity of the migration. The nodes that receive the request set this, unless a member
+    /// runs release 1.0.0.
+    package var migration: String?
+
+    /// The transition key of the probes that no transition has asked for.
+    package static let ownProbeKey = "0:-1:7:00000000-0000-0000-0000-000000000000"
 
     package init(
         resource: String, agent: AgentReference, operation: String, attributes: [XMLElement.Attribute],
@@ -58,6 +64,9 @@ package struct OperationRequest: Sendable, Equatable {
 
     /// For a probe that confirms `UnverifiedHistory`, the kind of resource; otherwise `nil`.
     var verifies: UnverifiedHistory.Subject? { self[UnverifiedHistory.probeAttribute].flatMap { .init(rawValue: $0) } }
+
+    /// Whether the cluster takes a failure of this operation for a success (`on-fail=ignore`).
+    package var ignoresFailure: Bool { ["ignore", "nothing"].contains(self["CRM_meta_on_fail"]?.lowercased()) }
 
     package var isVerification: Bool { verifies != nil }
 

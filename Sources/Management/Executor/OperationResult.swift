@@ -1,5 +1,6 @@
 package import Agents
 package import Basics
+package import CIBReading
 
 /// The result of an operation on this node.
 package struct OperationResult: Sendable, Equatable {
@@ -32,6 +33,10 @@ package struct OperationResult: Sendable, Equatable {
     /// Whether this is a probe that has found the resource as the inventory describes it. It adds nothing to the
     /// history, which keeps the operation and the digests with which the resource was started.
     package var confirmsHistory = false
+    /// What the inventory knows after this result, or `nil` if it does not list such resources.
+    package var hold: ResourceHold?
+    /// The identity of the live migration that the resource is part of, or has last arrived by.
+    package var migration: String?
 
     package init(
         request: OperationRequest, callID: Int32, status: ExecutionStatus, code: ResultCode, exitReason: String = "",

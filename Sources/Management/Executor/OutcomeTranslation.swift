@@ -34,7 +34,9 @@ struct OutcomeTranslation {
         case .notStarted(.missing(let path)):
             self.init(.notInstalled, .notInstalled, "\(path) does not exist")
         case .notStarted(.notExecutable(let path)):
-            self.init(.error, .insufficientPrivileges, "\(path) is not executable")
+            self.init(.notInstalled, .notInstalled, "\(path) is not executable")
+        case .notStarted(.interpreterMissing(let path)):
+            self.init(.notInstalled, .notInstalled, "\(path): its interpreter is missing")
         case .notStarted(.refused(let reason)):
             self.init(.error, .genericError, reason)
         case .notStarted(.secretMissing(let parameter)):
@@ -44,6 +46,9 @@ struct OutcomeTranslation {
 
     /// Whether a probe with this result has not found the resource, or could not look for it.
     var findsNothing: Bool { [.notRunning, .notInstalled, .invalidParameter, .notConfigured].contains(code) }
+
+    /// Whether the agent has run, and has refused to work with its parameters or with the files that they name.
+    var rejectsParameters: Bool { status == .done && code != .notRunning && findsNothing }
 
     /// Translates an exit status into an OCF exit code.
     ///

@@ -43,9 +43,7 @@ struct Operation: Sendable {
     var isTriggered = false
     /// Whether the next result must be reported even if it is the same as the last one.
     var mustReport = false
-    /// Whether the last run was discarded because the node had paused.
-    var wasPaused = false
-    /// For a probe, the requests to try in turn while none finds the resource.
+    /// The requests to try in turn while a probe does not find the resource, or a stop rejects its parameters.
     var alternatives: [OperationRequest] = []
 
     init(request: OperationRequest, callID: Int32, phase: Phase) {
@@ -103,9 +101,6 @@ struct Operation: Sendable {
 struct ResourceOperations: Sendable {
     typealias Effect = OperationExecutor.Effect
     typealias Timer = OperationExecutor.Timer
-
-    /// How long it takes at most to end an agent that has timed out.
-    private static let longestKill = Duration.seconds(2)
 
     private(set) var operations: [Operation] = []
     private var confirmation = FailureConfirmation()
@@ -222,13 +217,6 @@ struct ResourceOperations: Sendable {
         guard operation.request.operation == "monitor", expected != .notRunning, let times = operation.running,
             let last = operation.reported, !isFailure(last.status, last.code)
         else { return (false, []) }
-        // A timeout that is noticed late means that the whole node was paused, and the agent with it.
-        let isLate = verdict.status == .timedOut && now - times.began > operation.request.timeout + Self.longestKill
-        operations[index].wasPaused = isLate && !operation.wasPaused
-        if operations[index].wasPaused {
-            operations[index].phase = .betweenRuns
-            return (true, [.arm(Timer(operation.key), after: .zero)])
-        }
         guard isFailure(verdict.status, verdict.code) else {
             guard let waited = confirmation.monitorSucceeded(at: now) else { return (false, []) }
             return (
@@ -278,7 +266,7 @@ struct ResourceOperations: Sendable {
         for index in operations.indices where operations[index].key == key { operations[index].mustReport = true }
     }
 
-    /// Queues a probe again with its next alternative request, and returns that.
+    /// Queues an operation again with its next alternative request, and returns that.
     mutating func tryAlternative(_ index: Int, at now: Instant) -> OperationRequest? {
         guard !operations[index].alternatives.isEmpty else { return nil }
         let request = operations[index].alternatives.removeFirst()

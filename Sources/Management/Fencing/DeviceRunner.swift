@@ -364,7 +364,7 @@ struct DeviceRunner: Sendable {
             return []
         }
         switch outcome.ending {
-        case .notStarted(.missing), .notStarted(.notExecutable):
+        case .notStarted(.missing), .notStarted(.notExecutable), .notStarted(.interpreterMissing):
             // Retrying cannot help if the agent is not installed.
             return finish(index, .unable(reason: outcome.fencingFailure), outcome)
         default: break

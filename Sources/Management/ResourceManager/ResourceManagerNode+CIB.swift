@@ -31,7 +31,10 @@ extension ResourceManagerNode {
                 if summary.changedConfiguration { configurationChanged(to: summary.version) }
                 alerts.outages.cibChanged(summary, in: cluster)
                 perform(lifecycle.cibChanged(in: cluster))
-                if summary.nodeStates.contains(settings.node.stateID) { reportIfInvited() }
+                if summary.nodeStates.contains(settings.node.stateID) {
+                    reportIfInvited()
+                    rememberAttributes()
+                }
                 if membership.joining.isAwaitingReports { control(.changesSettled) }
             case .adopted(let version):
                 membership.joining.cibWasReplaced()
@@ -108,16 +111,21 @@ extension ResourceManagerNode {
                 version: version.description, user: root["update-user"] ?? "", client: root["update-client"] ?? ""))
         // A CIB imported from another cluster names the software that ran there.
         if controller.isActive, isSettledDC { perform(DCOwnedFields.corrections(in: cluster)) }
-        if controller.isActive { change(operations.units.refreshAfterMaintenance(in: cluster), for: .controller) }
         recordWhatWasLeftRunning()
         perform(operations.unrecordedOrphans(remotes: remotes, dependencies: configuration.dependencies, in: cluster))
         control(.reconsider(reason: "the configuration changed to \(version)", isUrgent: true))
     }
 
     mutating func loadConfiguration() {
+        let former = configuration.running.plain.configuration
         perform(configuration.load(document))
+        if former.child("resources") != configuration.running.plain.section(.resources) {
+            let (reader, dependencies) = (cluster.reader(of: former), configuration.dependencies)
+            updateDeletedResources { $0.configurationChanged(from: reader, isConfigured: dependencies.knows) }
+        }
         evaluateRules()
-        perform(operations.configurationChanged(in: cluster))
+        transitions.maintenance.configurationChanged(in: cluster)
+        perform(operations.configurationChanged(transitions.maintenance, in: cluster))
         perform(tasks.configurationChanged(in: cluster))
         perform(configuration.newWarnings(in: document))
         updateResourceCount()

@@ -1,5 +1,6 @@
 import Basics
 import CIB
+import CIBReading
 import Executor
 import Fencing
 import TransitionGraph
@@ -48,7 +49,10 @@ extension ResourceManagerNode {
             HoldingRules(cluster).annotate(&snapshot)
             pacemaker.restrain(&snapshot)
             HistoryClocks(health.clockDifferences(in: cluster)).align(&snapshot)
-            if operations.units.areConfigured { UnitDefaults.request(in: &snapshot) }
+            if operations.units.areConfigured || !configuration.deleted.isEmpty { UnitDefaults.request(in: &snapshot) }
+            if !configuration.deleted.isEmpty { configuration.deleted.write(to: &snapshot) }
+            transitions.maintenance.nodesMayHaveChanged(in: cluster)
+            transitions.maintenance.annotate(&snapshot)
             if let wait = transitions.restarts.annotate(&snapshot, at: now) { emit(.arm(.restartBackoff, after: wait)) }
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
         case .execute(let order): perform(transitions.sendAction(order, from: settings.node))

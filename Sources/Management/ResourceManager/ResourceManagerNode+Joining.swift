@@ -62,6 +62,7 @@ extension ResourceManagerNode {
     mutating func reportAcknowledged(_ outcome: CIBOutcome) {
         guard case .refused(let failure) = outcome else {
             membership.joining.reportEnded(in: cluster)
+            rememberAttributes()
             return reportIfInvited()
         }
         // After a membership change, the report is made again.

@@ -32,6 +32,7 @@ extension ResourceManagerNode {
         attributes.merge(hello, from: sender.node)
         detection.merge(hello, from: sender.node)
         if let actions = hello.actions { transitions.actionsReported(actions, on: sender.node) }
+        for action in hello.actions ?? [] { expectArrival(of: action.request) }
         if fencing.register(hello.registered) { evaluateRules() }
         let (established, effects) = membership.helloDelivered(hello, from: sender, in: cluster)
         perform(effects)
@@ -51,7 +52,8 @@ extension ResourceManagerNode {
     mutating func settleMembership() {
         guard isSettled else { return }
         let dc = membership.chooseDC(among: replica.holders)
-        membership.joining.membershipSettled(holders: replica.holders, controller: dc)
+        membership.joining.membershipSettled(holders: replica.holders, controller: dc, in: cluster)
+        shareDeletedResources()
         perform(membership.publishChanges(controller: dc, causes: detection.takeCauses(), in: cluster))
         let (effects, messages) = fencing.membershipSettled(
             membership.fencingMembers(in: cluster), controller: dc, in: cluster)

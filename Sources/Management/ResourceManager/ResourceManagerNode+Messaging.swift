@@ -2,6 +2,7 @@ internal import APIMessages
 internal import Agents
 import Basics
 import CIB
+import CIBReading
 internal import Executor
 import Fencing
 import Replication
@@ -71,8 +72,9 @@ extension ResourceManagerNode {
         let isFromDC = sender.node == membership.controller
         switch message {
         case .hello(let hello): helloDelivered(hello, from: sender)
-        case .execute(let order):
+        case .execute(var order):
             guard isFromDC else { return }
+            order.request.migration = migration(begunBy: order.request)
             if order.node == settings.node {
                 // The others have been told that this node runs nothing more. They abandon the action when it has left.
                 if lifecycle.phase == .departing { return }
@@ -81,10 +83,12 @@ extension ResourceManagerNode {
             }
             remotes.noteParameters(of: order)
             alerts.outages.actionBegan(order, in: cluster)
+            if cluster.isMember(order.node) { expectArrival(of: order.request) }
             perform(transitions.actionDelivered(order, from: sender.node, in: cluster))
         case .reported(let report):
             guard isFromDC || sender.node == report.node else { return }
             alerts.outages.actionEnded(report, in: cluster)
+            transitions.maintenance.actionReported(report)
             tellNotifications(.reported(report))
             perform(transitions.actionReported(report, in: cluster))
             if !report.judgement.isFailure, ["start", "monitor"].contains(report.key.operation) {
@@ -97,6 +101,11 @@ extension ResourceManagerNode {
             if remote.map({ remotes.contains($0) }) ?? true {
                 let isDeleted = !configuration.dependencies.knows(resource)
                 tellExecutor(of: remote, .historyForgotten(resource: resource, isDeleted: isDeleted))
+                if isDeleted {
+                    let inventory = remote.map(remotes.inventory) ?? operations.inventory
+                    perform(
+                        ResourceCleanup.replacement(at: .init(resource: resource, node: node), inventory, in: document))
+                }
             }
             perform(fencing.resourceMayHaveRecovered(resource))
         case .shutDown(let node):
@@ -114,6 +123,16 @@ extension ResourceManagerNode {
             reportIfInvited()
             perform(operations.links.updateAttributes(in: cluster))
             updateResourceCount()
+            if activity == .idle {
+                transitions.maintenance.clusterIsIdle()
+                forgetStoppedResources()
+            }
+        case .deletedResources(let element):
+            let dependencies = configuration.dependencies
+            updateDeletedResources {
+                $0.merge(DeletedResources(element))
+                $0.forget(where: dependencies.knows)
+            }
         case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }
         case .reloadService(let reload): perform(reload.delivered(in: cluster))
         case .serviceReloaded(let key, let failure):
@@ -160,9 +179,25 @@ extension ResourceManagerNode {
         }
     }
 
+    /// Returns the identity of the migration that a request begins, if it begins one and all members know identities.
+    func migration(begunBy request: OperationRequest) -> String? {
+        request.operation == "migrate_to" && cluster.protocolVersion >= 4 ? request.transitionKey : nil
+    }
+
+    /// Makes this node, or a remote node that it is connected to, hold a resource that a request migrates there.
+    mutating func expectArrival(of request: OperationRequest) {
+        var request = request
+        request.migration = migration(begunBy: request)
+        guard request.migration != nil, let target = request["CRM_meta_migrate_target"],
+            target == settings.nodeName || remotes.isConnected(to: target)
+        else { return }
+        tellExecutor(of: target == settings.nodeName ? nil : target, .migrationBegan(request))
+    }
+
     mutating func updateAttribute(_ order: AttributeUpdate, from sender: GroupMember) {
         guard isSettled else { return attributes.deferUpdate(order, from: sender) }
         perform(attributes.update(order, in: cluster))
+        rememberAttributes()
         tellNotifications(.attributeSet(order.change))
         confirm(order.number, from: sender)
     }

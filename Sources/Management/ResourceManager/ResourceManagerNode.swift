@@ -3,6 +3,7 @@ internal import AccessControl
 internal import Agents
 package import Basics
 package import CIB
+internal import CIBReading
 import Executor
 import Fencing
 import Replication
@@ -156,7 +157,7 @@ package struct ResourceManagerNode: Sendable {
         case .carrierRead(let isPresent): tellFencer(.carrierRead(isPresent))
         case .defectsRead(let defects): perform(health.defectsRead(defects, in: cluster))
         case .unitsRead(let conditions):
-            perform(operations.units.conditionsRead(conditions, in: cluster))
+            perform(operations.units.conditionsRead(conditions, transitions.maintenance, in: cluster))
             perform(health.findings.replace(.units, with: operations.units.problems(conditions), in: cluster))
         case .bootSettingRead(let isEnabled): perform(health.bootSettingRead(isEnabled, in: cluster))
         case .applicationsConnected: fencing.applicationsConnected()
@@ -187,6 +188,7 @@ package struct ResourceManagerNode: Sendable {
         // The messaging layer may have reported quorum already.
         if let view = quorum.view { tellReplica(.quorumChanged(view)) }
         membership.start(as: settings.member, incarnation: incarnation)
+        inheritMemories()
         loadConfiguration()
         alerts.outages.cibChanged(nil, in: cluster)
         emit(.messaging(.join(.resourceManager)))

@@ -460,6 +460,10 @@ extension Node {
         managerSettings.executor.interruptedActions = interrupted
         managerSettings.executor.inventory = Inventory(journal: journal.inventory(), isOfFormerCluster: isNewCluster)
         if isNewCluster { managerSettings.executor.inventory.releases.forEach(journal.note) }
+        for memory in [JournalNote.Memory.attributes, .deletedResources] {
+            if isNewCluster { journal.note(.remember(memory, "")) }
+            managerSettings.memories[memory] = journal.memory(memory)
+        }
         managerSettings.replication.release = lockstepVersion
         managerSettings.replication.memberTimeout = cluster.lockstep.memberTimeout
         managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))

@@ -68,6 +68,11 @@ final class OutageChecker {
         }
     }
 
+    /// Notes an agent's wrong answer. Only a client could tell that from a short interruption.
+    func agentWasWrong(about resource: String) {
+        if interruptions[resource]?.end != nil { interruptions[resource] = (cluster.now, cluster.now) }
+    }
+
     private func lookAtServices() {
         for resource in cluster.resources {
             let isServed = cluster.nodes.indices.contains { node in
@@ -85,7 +90,10 @@ final class OutageChecker {
 
     private func note(_ event: ClusterEvent.Kind, on node: Int) {
         if case .actionFinished(let operation, let resource, cluster.name(node), let code, _, _) = event {
-            if ![0, 8].contains(code), code != 7 || operation != "\(resource)_monitor_0" {
+            // A probe that has missed the resource is believed until the next result, which a maintenance delays.
+            let isAbsent =
+                code == 7 && operation == "\(resource)_monitor_0" && !cluster.nodes[node].machine.runs(resource)
+            if ![0, 8].contains(code), !isAbsent {
                 failures[node, default: [:]][resource] = operation
             } else if operation.hasSuffix("_0") || failures[node]?[resource] == operation {
                 failures[node]?[resource] = nil

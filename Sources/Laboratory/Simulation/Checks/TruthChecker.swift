@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Agents
 internal import Basics
 internal import CIB
 internal import ResourceManager
@@ -57,6 +58,21 @@ final class TruthChecker {
         cluster.violations.append(Violation(.truth, at: cluster.now, "the DC was idle, although an action was due"))
     }
 
+    /// Refreshes a healthy resource on one node of a cluster without failures. That must not restart it.
+    func checkThatRefreshIsHarmless(client: OperatorClient) {
+        var generator = SeededGenerator(seed: cluster.options.seed ^ 0x7265_6672)
+        let (resource, node) = (generator.pick(cluster.resources), generator.below(cluster.nodes.count))
+        guard cluster.site?.hasGuests == true, resource != MachineState.replicated else { return }
+        func counts() -> [Int?] { cluster.nodes.map { $0.machine.actions.countsByResource[resource] } }
+        let before = counts()
+        cluster.trace(node, "operator refreshes \(resource)")
+        client.send(.refresh(resource: resource, node: cluster.name(node)), to: node)
+        cluster.advance(to: cluster.now + .seconds(1))
+        guard counts() != before else { return }
+        let text = "a refresh on \(cluster.name(node)) has disturbed \(resource)"
+        cluster.violations.append(Violation(.restraint, at: cluster.now, text))
+    }
+
     /// The version of the CIB, if all hosts are members that have it and nothing is in progress.
     private var idleVersion: CIBVersion? {
         let version = cluster.nodes[0].manager?.core.document.version
@@ -78,7 +94,8 @@ final class TruthChecker {
                 $0.name == resource && !$0.isManaged
                     && machine.parameters[resource] != [Self.parameter(in: $0.definition)]
             }
-            if !isOutdated, !shown.contains(where: { $0.name == resource }) {
+            let isDoubted = status.heldBack.contains { $0.name == resource && $0.node == name }
+            if !isOutdated, !isDoubted, !shown.contains(where: { $0.name == resource }) {
                 lies.append("\(resource) runs on \(name), but the status does not show it there")
             }
         }
@@ -88,6 +105,11 @@ final class TruthChecker {
         for resource in shown where !resource.isInMaintenance && !resource.isOrphaned && !resource.hasFailed {
             let id = resource.name
             guard id != "fence", !status.summary.options.isInMaintenance else { continue }
+            // Neither can an agent that cannot be launched. The status says so, and shows what was last known.
+            let lacksAgent = status.failures.contains {
+                $0.status == .notInstalled && $0.node == name && $0.name.resource == id
+            }
+            if resource.isBlocked, lacksAgent { continue }
             if id == MachineState.replicated {
                 guard !machine.hasReplica || machine.runs(id) != (resource.role == .promoted) else { continue }
                 lies.append("the status shows \(id) as \(resource.role) on \(name), but it is not")

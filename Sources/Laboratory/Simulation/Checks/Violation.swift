@@ -45,6 +45,13 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case fencedMeansOff = "fenced means off"
         /// A healthy node is never fenced.
         case noNeedlessFencing = "no needless fencing"
+        /// No node is fenced for a resource that it has never run or whose agent it cannot launch, and a refresh restarts
+        /// nothing that is healthy.
+        case restraint
+        /// A resource is stopped with its own timeout, even after it has been deleted.
+        case stoppedAsDefined = "stopped as defined"
+        /// No node runs more live migrations at a time than `migration-limit` allows.
+        case actionLimits = "action limits"
         /// A node is fenced only once for the same cause.
         case oneFencing = "one fencing"
         /// Failed fencing is retried until it succeeds, and the cluster then recovers fully.

@@ -37,12 +37,14 @@ final class SimulatedCluster {
     var groundTruth: GroundTruth
     var activityChecker = ActivityChecker()
     var fencingChecker = FencingChecker()
+    var restraintChecker = RestraintChecker()
     var watchdogChecker = WatchdogChecker()
     var failCountChecker = FailCountChecker()
     var cibChecker = CIBChecker()
     lazy var ais = options.usesAIS ? AISSimulation(self) : nil
     lazy var transport = options.runsTransport || options.hasBrokenNetwork ? SimulatedTransport(self) : nil
     let site: OperatedSite?
+    var wrongAgents: WrongAgents
     lazy var randomOperator = options.hasOperator ? RandomOperator(self) : nil
     var violations: [Violation] = []
     var outcome: SimulationOutcome
@@ -94,6 +96,7 @@ final class SimulatedCluster {
         evidenceGenerator = SeededGenerator(seed: options.seed ^ 0x6576_6964)
         faultInjection = FaultInjection(isDisabled: options.scope != .messaging, &adversary)
         site = options.hasOperator ? OperatedSite(options) : nil
+        wrongAgents = WrongAgents(seed: options.seed)
         let isHard = options.scope == .cluster && !options.isMild
         faultProfile =
             options.hasOperator
@@ -219,7 +222,8 @@ final class SimulatedCluster {
     private var foundSoFar: [Violation] {
         violations + quorumChecker.violations + ringChecker.violations + orderChecker.violations
             + departureChecker.violations + activityChecker.violations + fencingChecker.violations
-            + failCountChecker.violations + watchdogChecker.violations + (ais?.checker.violations ?? [])
+            + failCountChecker.violations + watchdogChecker.violations + restraintChecker.violations
+            + (ais?.checker.violations ?? [])
     }
 
     private var shouldStopEarly: Bool {

@@ -27,23 +27,29 @@ enum ConfigurationEdits {
     // MARK: - Objects
 
     static func primitive(_ id: String) -> XMLElement {
-        var monitors = [
+        var operations = [
             XMLElement("op", ["id": "\(id)-monitor", "name": "monitor", "interval": "3s", "timeout": "10s"])
         ]
         if id == MachineState.replicated {
-            monitors.append(
+            operations.append(
                 XMLElement("op", ["id": "\(id)-promoted", "name": "monitor", "interval": "2s", "role": "Promoted"]))
+        }
+        if id.hasPrefix(WrongAgents.slowResource) {
+            let timeout = "\(WrongAgents.slowStopTimeout.milliseconds)ms"
+            operations.append(
+                XMLElement("op", ["id": "\(id)-stop", "name": "stop", "interval": "0", "timeout": timeout]))
         }
         return XMLElement(
             "primitive", ["id": id, "class": "ocf", "provider": "heartbeat", "type": "Dummy"],
-            children: [XMLElement("operations", children: monitors)])
+            children: [XMLElement("operations", children: operations)])
     }
 
     /// Returns the top-level element of a resource: its primitive, or the clone around it.
     static func definition(of resource: String) -> XMLElement {
         guard resource == MachineState.replicated else { return primitive(resource) }
         var clone = reference(to: resource)
-        clone.children = [values("meta_attributes", of: clone, ["promotable": "true"]), primitive(resource)]
+        let meta = values("meta_attributes", of: clone, ["promotable": "true", "allow-migrate": "false"])
+        clone.children = [meta, primitive(resource)]
         return clone
     }
 
@@ -56,7 +62,8 @@ enum ConfigurationEdits {
             ["id": "fence", "class": "stonith", "type": isForStorage ? AgentTask.storageAgent : "fence_sim"])
         let parameters: KeyValuePairs = ["pcmk_host_list": hosts.joined(separator: " "), "pcmk_delay_base": delay]
         device.children = [values("instance_attributes", of: device, parameters)]
-        if isForStorage { device.children.append(values("meta_attributes", of: device, ["provides": "unfencing"])) }
+        let provides = isForStorage ? "unfencing" : "fencing"
+        device.children.append(values("meta_attributes", of: device, ["provides": provides, "allow-migrate": "false"]))
         return device
     }
 
@@ -80,9 +87,11 @@ enum ConfigurationEdits {
         return XMLElement("rsc_location", ["id": "connected", "rsc-pattern": "^r"], children: [rule])
     }
 
-    /// The default `failure-timeout` of all resources, as `cluster init` sets it.
-    static func failureTimeout(_ value: String) -> XMLElement {
-        values("meta_attributes", of: XMLElement("rsc_defaults"), ["failure-timeout": value])
+    /// The default meta-attributes of all resources. `cluster init` sets a `failure-timeout` too.
+    static func defaults(failureTimeout: String?, migrates: Bool) -> XMLElement {
+        values(
+            "meta_attributes", of: XMLElement("rsc_defaults"),
+            ["failure-timeout": failureTimeout ?? "0", "allow-migrate": "\(migrates)"])
     }
 
     /// Returns the other one of the two names that a resource can have.

@@ -23,6 +23,10 @@ struct OperatedSite {
     let failureTimeout: String?
     /// How many seconds a slow action takes at most. The agents' timeout is 20 s.
     let longestAction: Int
+    /// Whether the resources are guests that migrate live.
+    let hasGuests: Bool
+    /// Whether `migration-limit` is 1.
+    let limitsMigrations: Bool
     /// How many seconds the clocks of the hosts are ahead, repeated for further hosts.
     private let clockErrors: [Int64]
 
@@ -39,6 +43,8 @@ struct OperatedSite {
         failureTimeout = generator.pick([nil, "1s", "5s"])
         longestAction = generator.pick([6, 6, 6, 15])
         clockErrors = generator.chance(0.3) ? (0..<3).map { _ in generator.pick([0, -8, -360, 7200]) } : [0]
+        hasGuests = generator.chance(0.35)
+        limitsMigrations = hasGuests && generator.chance(0.5)
     }
 
     func clockError(of node: Int) -> Int64 { clockErrors[node % clockErrors.count] }

@@ -29,6 +29,7 @@ struct OperatorRepair {
                 isChecked = true
                 if isRestored, isStable(), truth.checkWhenQuiet(within: .zero) {
                     cluster.outcome.settlingTime = cluster.now - start
+                    truth.checkThatRefreshIsHarmless(client: client)
                     cluster.randomOperator?.outageChecker.finish(client: client)
                     cluster.isSending = false
                     cluster.checkReplicas()

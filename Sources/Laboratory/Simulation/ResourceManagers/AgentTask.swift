@@ -56,7 +56,7 @@ enum AgentTask {
         if name == "meta-data" {
             self = .metadata(Self.resourceMetadata)
         } else {
-            let resource = invocation.environment.first { $0.name == "OCF_RESOURCE_INSTANCE" }?.value ?? ""
+            let resource = invocation.variable("OCF_RESOURCE_INSTANCE")
             self = .operation(resource: resource, name: name, parameter: invocation.stateParameter)
         }
     }
@@ -83,5 +83,8 @@ enum AgentTask {
 
 extension AgentInvocation {
     /// The value of the simulated agent's only parameter.
-    var stateParameter: String { environment.first { $0.name == "OCF_RESKEY_state" }?.value ?? "" }
+    var stateParameter: String { variable("OCF_RESKEY_state") }
+
+    /// Returns the value of an environment variable, which is empty if it is not set.
+    func variable(_ name: String) -> String { environment.first { $0.name == name }?.value ?? "" }
 }

@@ -18,6 +18,7 @@ struct RunningActions {
         let subject: AgentInvocation.ResourceAction
         /// Whether this is a start or promotion that no monitor can see until it is complete.
         let isDeferred: Bool
+        let migration: LiveMigration?
         /// `nil` until the next daemon has started.
         fileprivate var fate: Fate?
     }
@@ -26,8 +27,10 @@ struct RunningActions {
     private var journal: [String: (id: Int, action: InterruptedAction)] = [:]
     private var interrupted: [(id: Int, action: InterruptedAction)] = []
     private(set) var inventory: [String: String] = [:]
+    private(set) var memories: [JournalNote.Memory: String] = [:]
     /// The number of actions that have begun.
     private(set) var count = 0
+    private(set) var countsByResource: [String: Int] = [:]
 
     /// The resources that are on their way up, but not yet visible.
     var pending: [String] { actions.filter(\.isDeferred).map(\.subject.resource) }
@@ -36,10 +39,18 @@ struct RunningActions {
 
     func concern(_ resource: String) -> Bool { actions.contains { $0.subject.resource == resource } }
 
+    /// Returns whether the present daemon is waiting for such an operation.
+    func hasAwaited(_ operation: String) -> Bool {
+        actions.contains { $0.subject.operation == operation && $0.fate == nil }
+    }
+
     /// Returns the new action's ID.
-    mutating func begin(_ subject: AgentInvocation.ResourceAction, isDeferred: Bool, deadline: Instant) -> Int {
+    mutating func begin(
+        _ subject: AgentInvocation.ResourceAction, isDeferred: Bool, migration: LiveMigration?, deadline: Instant
+    ) -> Int {
         count += 1
-        actions.append(Action(id: count, subject: subject, isDeferred: isDeferred))
+        countsByResource[subject.resource, default: 0] += 1
+        actions.append(Action(id: count, subject: subject, isDeferred: isDeferred, migration: migration))
         journal[subject.resource] = (count, InterruptedAction(subject, deadline: deadline))
         return count
     }
@@ -63,6 +74,7 @@ struct RunningActions {
         switch note {
         case .active(let resource, let item): inventory[resource] = item
         case .stopped(let resource): inventory[resource] = nil
+        case .remember(let memory, let text): memories[memory] = text.isEmpty ? nil : text
         case .settled(let resource): interrupted.removeAll { $0.action.action.resource == resource }
         }
     }

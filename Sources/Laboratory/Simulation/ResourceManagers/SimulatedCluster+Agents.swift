@@ -15,6 +15,11 @@ extension SimulatedCluster {
         nodes[node].manager?.openRuns.insert(run)
         if case .powerStatus(let target) = task { return reportPower(of: target, run, on: node) }
         var duration = generator.duration(in: .milliseconds(2)...(.milliseconds(40)))
+        if case .operation(let resource, let name, _, _) = task,
+            let answer = wrongAnswer(to: name, of: resource, invocation, on: node)
+        {
+            return scheduleForManager(node, .agentReported(run, AgentOutcome(answer)), after: duration)
+        }
         var ending = AgentOutcome.Ending.exited(0)
         if isInFaultPhase {
             if generator.chance(0.03) { duration = generator.duration(in: .milliseconds(500)...(.seconds(3))) }
@@ -35,12 +40,22 @@ extension SimulatedCluster {
             let activates = action.operation == (action.resource == MachineState.replicated ? "promote" : "start")
             let isDeferred = activates && hosts?.chance(0.7) == true
             if activates, hosts?.chance(0.03) == true { ending = .exited(1) }
+            let migrates = action.operation.hasPrefix("migrate_")
+            if migrates, hosts?.chance(0.1) == true { ending = .exited(1) }
+            let migration = action.operation == "migrate_to" ? beginMigration(invocation, from: node) : nil
+            if action.operation != "stop" {
+                nodes[node].machine.attempted.insert(action.resource)
+                restraintChecker.activated(action.resource, on: name(node))
+            }
+            if let migration { nodes[migration.target].machine.attempted.insert(action.resource) }
+            if action.operation == "stop" { duration = slowStop(of: action.resource, invocation, on: node) ?? duration }
             let parameter = invocation.stateParameter
             if activates { beginStart(action.resource, on: node) }
             if activates, !isDeferred { nodes[node].machine.activate(action.resource, with: parameter) }
             // Without an operator, no action outlives its daemon.
             let deadline = nodes[node].localTime(now) + (options.hasOperator ? invocation.timeout : .zero)
-            let id = nodes[node].machine.actions.begin(action, isDeferred: isDeferred, deadline: deadline)
+            let id = nodes[node].machine.actions.begin(
+                action, isDeferred: isDeferred, migration: migration, deadline: deadline)
             task = .operation(resource: action.resource, name: action.operation, parameter: parameter, action: id)
         }
         if duration > invocation.timeout {
@@ -61,6 +76,48 @@ extension SimulatedCluster {
         }
         scheduleForManager(
             node, .agentDone(run, task, ending: ending, powerCycle: nodes[node].machine.powerCycle), after: duration)
+    }
+
+    /// Returns the answer of an agent that does not look at its service, or `nil` if it works. See `WrongAgents`.
+    private func wrongAnswer(to operation: String, of resource: String, _ invocation: AgentInvocation, on node: Int)
+        -> AgentOutcome.Ending?
+    {
+        guard isInFaultPhase, options.hasOperator else { return nil }
+        let isProbe = operation == "monitor" && ["", "0"].contains(invocation.variable("OCF_RESKEY_CRM_meta_interval"))
+        var answer =
+            wrongAgents.answer(of: resource, on: node, at: now) ?? wrongAgents.mayBreak(resource, on: node, at: now)
+        if answer == nil, isProbe, wrongAgents.probeIsBlind() { answer = .exited(7) }
+        guard let answer else { return nil }
+        trace(node, "the agent of \(resource) answers the \(operation) action without looking: \(answer)")
+        if nodes[node].machine.runs(resource) { randomOperator?.outageChecker.agentWasWrong(about: resource) }
+        // A start that fails for no stated reason may have done some of its work.
+        if answer == .exited(1), operation != "monitor", operation != "stop" {
+            nodes[node].machine.attempted.insert(resource)
+        }
+        if operation == "migrate_to", let migration = beginMigration(invocation, from: node) {
+            nodes[migration.target].machine.attempted.insert(resource)
+        }
+        if operation == "stop" { stopFailed(resource, on: node, answer) }
+        return answer
+    }
+
+    private func stopFailed(_ resource: String, on node: Int, _ ending: AgentOutcome.Ending) {
+        fencingChecker.expectFencing(nodes[node].id)
+        let wasLaunched = if case .notStarted = ending { false } else { true }
+        restraintChecker.stopFailed(
+            resource, on: name(node), justifiesFencing: wasLaunched && nodes[node].machine.attempted.contains(resource))
+    }
+
+    /// Returns how long a slow stop takes, and checks that it has its configured timeout.
+    private func slowStop(of resource: String, _ invocation: AgentInvocation, on node: Int) -> Duration? {
+        guard isInFaultPhase, options.hasOperator, nodes[node].machine.runs(resource),
+            let duration = wrongAgents.slowStop(of: resource)
+        else { return nil }
+        if invocation.timeout != WrongAgents.slowStopTimeout {
+            let text = "the stop of \(resource) on \(name(node)) has a timeout of \(invocation.timeout)"
+            violations.append(.init(.stoppedAsDefined, at: now, text))
+        }
+        return duration
     }
 
     /// Answers a power status query. While faults are injected, the answer may be late, and in hard runs wrong. It
@@ -103,7 +160,7 @@ extension SimulatedCluster {
 
     /// Records that a start or promotion has begun, and checks that the resource is not running elsewhere. The resource
     /// counts as active from this moment, even before the operation completes.
-    private func beginStart(_ resource: String, on node: Int) {
+    func beginStart(_ resource: String, on node: Int) {
         trace(node, "is starting \(resource)")
         activityChecker.startBegan(resource, on: nodes[node].id, alsoOn: rivals(of: node, for: resource), at: now)
     }
@@ -134,10 +191,20 @@ extension SimulatedCluster {
                 trace(node, "has started \(resource)")
                 nodes[node].machine.activate(resource, with: parameter)
             }
-            if name == "stop", ending == .exited(0) { nodes[node].machine.actions.stopped(resource) }
+            // A target that has rebooted meanwhile cannot know that the guest will not arrive.
+            if let migration = action.migration { nodes[migration.target].machine.attempted.insert(resource) }
+            if let migration = action.migration, ending == .exited(0) || migration.arrivesAnyway,
+                !completeMigration(migration, of: resource, with: parameter, from: node)
+            {
+                return AgentOutcome(.exited(1))
+            }
+            if name == "stop", ending == .exited(0) {
+                nodes[node].machine.actions.stopped(resource)
+                nodes[node].machine.attempted.remove(resource)
+            }
         }
         guard ending == .exited(0) else {
-            if case .operation(_, "stop", _, _) = task { fencingChecker.expectFencing(nodes[node].id) }
+            if case .operation(let resource, "stop", _, _) = task { stopFailed(resource, on: node, ending) }
             return AgentOutcome(ending)
         }
         switch task {
@@ -155,13 +222,41 @@ extension SimulatedCluster {
             let isActive = nodes[node].machine.parameters[resource]?.contains(parameter) == true
             if !isActive { activityChecker.foundInactive(resource, on: nodes[node].id) }
             return AgentOutcome(.exited(isActive ? 0 : 7))
+        case .operation(let resource, "migrate_from", let parameter, _):
+            return AgentOutcome(.exited(nodes[node].machine.parameters[resource]?.contains(parameter) == true ? 0 : 1))
         case .operation(let resource, "stop", let parameter, _):
-            trace(node, "has stopped \(resource)")
-            if options.selfTest != .ignoreStops { nodes[node].machine.deactivate(resource, with: parameter) }
+            let isMount = resource == WrongAgents.fileSystem && site?.hasGuests == false
+            let leavesMount = isMount && isInFaultPhase && wrongAgents.stopLeavesMount()
+            trace(node, leavesMount ? "has left the mount of \(resource)" : "has stopped \(resource)")
+            if options.selfTest != .ignoreStops, !leavesMount {
+                nodes[node].machine.deactivate(resource, with: parameter)
+            }
             activityChecker.stopped(resource, on: nodes[node].id)
             return AgentOutcome(.exited(0))
         case .operation: return AgentOutcome(.exited(0))
         }
+    }
+
+    /// Does what `MountGuard` does with the outcome of an agent.
+    func checkMounts(after task: AgentTask, _ outcome: AgentOutcome, on node: Int) -> AgentOutcome {
+        guard case .operation(WrongAgents.fileSystem, let name, let directory, _) = task, site?.hasGuests == false,
+            options.selfTest != .ignoreStops
+        else { return outcome }
+        let (resource, table, isSuccess) = (
+            WrongAgents.fileSystem, nodes[node].machine.mounts, outcome.ending == .exited(0)
+        )
+        guard name == "stop" else {
+            nodes[node].machine.mountLedger.note(
+                resource, present: table.filter { $0.directory == directory }, before: name == "start" ? [] : nil,
+                isRunning: isSuccess)
+            return outcome
+        }
+        guard isSuccess, !nodes[node].machine.mountLedger.leftovers(of: resource, in: table).isEmpty else {
+            return outcome
+        }
+        nodes[node].machine.attempted.insert(resource)
+        stopFailed(resource, on: node, .exited(1))
+        return AgentOutcome(.exited(1))
     }
 
     private func finishForClone(_ operation: String, on node: Int) -> AgentOutcome {

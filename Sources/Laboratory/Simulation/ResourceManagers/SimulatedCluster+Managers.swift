@@ -45,6 +45,7 @@ extension SimulatedCluster {
             hosts?.drawFate() ?? .killed
         }
         settings.executor.inventory = Inventory(journal: Array(nodes[node].machine.actions.inventory.values))
+        settings.memories = nodes[node].machine.actions.memories
         nodes[node].lastMember = member
         nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
         feed(node, .clientConnected(processID: member.processID))
@@ -64,7 +65,8 @@ extension SimulatedCluster {
         let isAlive = nodes[node].incarnation == incarnation && nodes[node].manager != nil
         switch event {
         case .agentDone(let run, let task, let ending, let powerCycle):
-            let outcome = finish(task, on: node, incarnation: incarnation, powerCycle: powerCycle, ending: ending)
+            var outcome = finish(task, on: node, incarnation: incarnation, powerCycle: powerCycle, ending: ending)
+            if isAlive { outcome = checkMounts(after: task, outcome, on: node) }
             if isAwake(node) {
                 handleManagerEvent(node, incarnation, .agentReported(run, outcome))
             } else if isAlive {
@@ -102,7 +104,11 @@ extension SimulatedCluster {
 
     private func compute(_ input: SchedulerInput) -> ScheduleOutcome {
         outcome.scheduleCount += 1
-        return .computed(ComputedSchedule(Scheduler.schedule(input), for: input))
+        var input = input
+        if options.selfTest == .trustAgents { input.options.matchesPacemaker = true }
+        let schedule = ComputedSchedule(Scheduler.schedule(input), for: input)
+        restraintChecker.scheduled(schedule.graph, for: input.cib, at: now)
+        return .computed(schedule)
     }
 
     var wallTime: WallTime {

@@ -31,8 +31,16 @@ extension SimulatedCluster {
             }
             configuration.withChild("constraints") { $0.children = [ConfigurationEdits.connectivityPreference] }
             configuration.children.append(XMLElement("alerts", children: [OutageChecker.alert]))
-            guard let timeout = site?.failureTimeout else { return }
-            configuration.withChild("rsc_defaults") { $0.children.append(ConfigurationEdits.failureTimeout(timeout)) }
+            configuration.withChild("rsc_defaults") {
+                $0.children.append(
+                    ConfigurationEdits.defaults(failureTimeout: site?.failureTimeout, migrates: site?.hasGuests == true)
+                )
+            }
+            guard site?.limitsMigrations == true, options.selfTest != .hideMigrationLimit else { return }
+            configuration.withChild("crm_config") {
+                $0.children[0].children.append(
+                    XMLElement("nvpair", ["id": "migration-limit", "name": "migration-limit", "value": "1"]))
+            }
         }
         return try? CIBDocument(root)
     }

@@ -1,3 +1,4 @@
+internal import Agents
 internal import Basics
 internal import Messaging
 internal import ResourceManager
@@ -42,6 +43,10 @@ struct MachineState {
     /// Whether its daemon has exited because the node was fenced, which tells the operator to reboot it.
     var needsReboot = false
     var actions = RunningActions()
+    /// The resources that the node has tried to start, or been sent by a migration, since they last stopped there.
+    var attempted: Set<String> = []
+    /// What `MountGuard` keeps in the journal.
+    var mountLedger = MountLedger()
     /// The number of times that the node was replaced by a clone, which has other hardware.
     var cloneCount: UInt32 = 0
 
@@ -50,6 +55,11 @@ struct MachineState {
 
     /// The resources that run here or are about to.
     var held: [String] { active + actions.pending }
+
+    /// The mount table, in which each copy of `WrongAgents.fileSystem` has an entry.
+    var mounts: [MountLedger.Entry] {
+        parameters[WrongAgents.fileSystem, default: []].sorted().map { .init(id: "1", directory: $0, source: "disk") }
+    }
 
     func holds(_ resource: String) -> Bool {
         hasStorage && !cutOff.contains(resource) && (runs(resource) || actions.pending.contains(resource))

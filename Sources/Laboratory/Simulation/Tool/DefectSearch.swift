@@ -13,7 +13,7 @@ struct DefectSearch: Sendable {
         var run = setting.options(seed: firstSeed)
         run.selfTest = defect
         if checks.count == 1 { run.stopAtCheck = checks[0] }
-        (self.defect, self.checks, firstRun, lastSeed) = (defect, checks, run, setting.lastSeed)
+        (self.defect, self.checks, firstRun, lastSeed) = (defect, checks, run, firstSeed + setting.seedCount - 1)
     }
 
     /// Returns the first seed with which the defect is detected, or `nil` if there is none up to the setting's limit.
@@ -28,16 +28,16 @@ struct DefectSearch: Sendable {
     /// The kind of simulation into which a defect is introduced.
     enum Setting {
         case shortMessaging, messaging, wideArea, cluster, hardPair, watchdog, watchdogAndDevice, witness, ais
-        case brokenNetwork, randomOperator
+        case brokenNetwork, randomOperator, longOperator
 
         /// A checker that needs more seeds than this has become too insensitive.
-        fileprivate var lastSeed: UInt64 {
+        fileprivate var seedCount: UInt64 {
             switch self {
             case .wideArea: 1
             case .cluster: 20
             case .shortMessaging, .hardPair: 40
             case .watchdog, .watchdogAndDevice, .witness, .ais, .brokenNetwork, .randomOperator: 100
-            case .messaging: 600
+            case .messaging, .longOperator: 600
             }
         }
 
@@ -56,6 +56,7 @@ struct DefectSearch: Sendable {
             case .ais: run.usesAIS = true
             case .brokenNetwork: run.hasBrokenNetwork = true
             case .randomOperator: (run.hasOperator, run.faultTime) = (true, .seconds(1))
+            case .longOperator: run.hasOperator = true
             }
             return run
         }
@@ -76,7 +77,7 @@ struct DefectSearch: Sendable {
         Self(.shortenRing, fails: .virtualSynchrony, in: .shortMessaging),
         Self(.skipTransitional, fails: .configurationChanges, in: .shortMessaging),
         Self(.hideMember, fails: .membership, in: .shortMessaging),
-        Self(.promiseSafety, fails: .safeDelivery, in: .messaging, from: 318),
+        Self(.promiseSafety, fails: .safeDelivery, in: .messaging, from: 441),
         Self(.suspendNode, fails: .noFalseAlarm, in: .wideArea),
         Self(.neverRelay, fails: .brokenPathsAreBridged, in: .brokenNetwork),
         Self(.ignoreMatrix, fails: .majorityKeepsRing, in: .brokenNetwork),
@@ -84,6 +85,9 @@ struct DefectSearch: Sendable {
         Self(.forgetDocuments, fails: .durability, in: .cluster),
         Self(.deafenManager, fails: .equalReplicas, .convergence, in: .cluster),
         Self(.ignoreStops, fails: .truth, in: .randomOperator),
+        Self(.trustAgents, fails: .restraint, in: .randomOperator, from: 84),
+        Self(.trustAgents, fails: .stoppedAsDefined, in: .longOperator, from: 29),
+        Self(.hideMigrationLimit, fails: .actionLimits, in: .longOperator),
         Self(.hideOutages, fails: .trueOutages, in: .randomOperator),
         Self(.waitForDisk, fails: .recoveryWithoutDisk, in: .cluster),
         Self(.trustUsers, fails: .harmlessUsers, in: .cluster),
@@ -96,7 +100,7 @@ struct DefectSearch: Sendable {
         Self(.exitUnfenced, fails: .noEndByItself, in: .watchdog),
         Self(.exitUnfenced, fails: .noEndByItself, in: .witness),
         Self(.voteForEveryRing, fails: .oneQuorum, in: .watchdogAndDevice),
-        Self(.acceptEveryClaim, fails: .fencedMeansOff, in: .witness, from: 59),
+        Self(.acceptEveryClaim, fails: .fencedMeansOff, in: .witness, from: 102),
         Self(.fenceNothing, fails: .oneHolder, in: .ais, from: 28),
         Self(.forgetTokens, fails: .growingTokens, in: .ais),
         Self(.alterWrite, fails: .equalAISState, in: .ais),

@@ -189,7 +189,7 @@ struct ClientExecutor: Sendable {
                 let refusal = DelegatedOutcome(
                     .notSupported, .unimplemented, exitReason: "only the cluster can connect to remote nodes")
                 tellExecutor(.delegatedOperationFinished(id, refusal))
-            case .began, .note, .log: break
+            case .began, .expects, .note, .log: break
             case .finished(let result): conclude(result)
             case .cancelled(let key) where key.interval > .zero:
                 if let number = calls.first(where: { $0.value.key == key })?.key { concludeCancelled(number) }

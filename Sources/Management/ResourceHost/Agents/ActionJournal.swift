@@ -78,11 +78,9 @@ package struct ActionJournal: Sendable {
 
     package func note(_ note: JournalNote) {
         switch note {
-        case .active(let resource, let item):
-            // The rename keeps the old item if the daemon dies in the middle, or the file system is full.
-            let draft = path(resource, ".draft")
-            guard (try? File.write(Array("\(boot)\n\(item)".utf8), to: draft, mode: 0o600)) != nil else { return }
-            try? File.rename(draft, to: path(resource, ".active"))
+        case .active(let resource, let item): replace(path(resource, ".active"), with: item)
+        case .remember(let memory, ""): unlink(path(memory.rawValue, ".memory"))
+        case .remember(let memory, let text): replace(path(memory.rawValue, ".memory"), with: text)
         case .stopped(let resource): unlink(path(resource, ".active"))
         case .settled(let resource):
             for name in Directory.names(in: directory) where Self.interruptedResource(name) == resource {
@@ -91,7 +89,18 @@ package struct ActionJournal: Sendable {
         }
     }
 
+    /// The rename keeps the old text if the daemon dies in the middle, or the file system is full.
+    private func replace(_ path: String, with text: String) {
+        guard (try? File.write(Array("\(boot)\n\(text)".utf8), to: path + ".draft", mode: 0o600)) != nil else { return }
+        try? File.rename(path + ".draft", to: path)
+    }
+
     // MARK: - After a restart
+
+    /// Returns what an earlier daemon has last noted as this memory, or `nil` if none has.
+    package func memory(_ memory: JournalNote.Memory) -> String? {
+        lines(of: memory.rawValue + ".memory").flatMap { $0.count > 1 ? $0.dropFirst().joined(separator: "\n") : nil }
+    }
 
     /// Returns the items of the resources that earlier daemons last noted as active.
     package func inventory() -> [String] {

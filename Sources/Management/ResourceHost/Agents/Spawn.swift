@@ -44,7 +44,7 @@ private func reason(_ code: Int32, _ path: String) -> AgentOutcome.StartFailure 
     switch code {
     case EACCES, ENOEXEC, EISDIR, EPERM: .notExecutable(path)
     // The file itself exists, so the missing file is the interpreter in its `#!` line.
-    case ENOENT: .refused("\(path): its interpreter is missing")
+    case ENOENT: .interpreterMissing(path)
     default: .refused("\(path): \(String(cString: strerror(code)))")
     }
 }

@@ -166,6 +166,7 @@ extension AgentOutcome {
         case .signaled(let signal): return "was killed by signal \(signal)\(said)"
         case .timedOut: return "was killed after its timeout of \(timeout.timeText)\(said)"
         case .notStarted(.missing): return "does not exist"
+        case .notStarted(.interpreterMissing): return "cannot be run, because its interpreter is missing"
         case .notStarted(.notExecutable): return "is not executable by the user that alerts run as"
         case .notStarted(.secretMissing(let name)): return "needs the secret \(name), which is missing"
         case .notStarted(.refused(let reason)): return "could not be started: \(reason)"

@@ -1,6 +1,7 @@
 internal import APIMessages
 import Basics
 import CIB
+import CIBReading
 import XMLTree
 
 /// Translates a change of a node attribute into CIB operations.
@@ -29,8 +30,8 @@ struct NodeAttributeEdits {
     func noteOfDeletion(
         _ change: NodeAttributeChange, node: some NodeStateOwner
     ) throws(ClientFailure) -> [CIBOperation] {
-        guard change.isRemoval, let state = document.nodeState(of: node), state["expected"] == "member",
-            state["join"] != "member"
+        guard change.isRemoval, let state = document.nodeState(of: node), state["join"] != "member",
+            state["expected"] == "member" || !resourcesThatMayBeActive(in: state).isEmpty
         else { return [] }
         let note = NodeAttributeChange(
             node: change.node, name: ProvidedAttributes.deletionPrefix + change.name, value: "true", lifetime: .reboot)

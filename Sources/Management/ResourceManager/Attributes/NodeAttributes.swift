@@ -12,6 +12,28 @@ struct NodeAttributes: Sendable {
     /// members have the same CIB.
     private var deferred: [(order: AttributeUpdate, sender: GroupMember)] = []
 
+    /// What the journal has, and the `transient_attributes` element that it was last compared with.
+    private var inheritance = (attributes: InheritedAttributes(), source: XMLElement?.none)
+
+    // MARK: - The journal
+
+    mutating func inherit(_ attributes: InheritedAttributes, of node: NodeID) {
+        inheritance.attributes = attributes
+        store.announced(attributes.stored, remote: [], by: node)
+        store.established()
+    }
+
+    /// Returns what the next daemon must inherit, unless the journal has that already.
+    ///
+    /// - Parameter state: The `node_state` of this node, which is `node`.
+    mutating func inheritanceIfChanged(_ state: XMLElement, of node: NodeID) -> InheritedAttributes? {
+        let (source, stored) = (state.child("transient_attributes"), store.entries(of: node))
+        if source == inheritance.source, stored.isEmpty, inheritance.attributes.stored.isEmpty { return nil }
+        let (former, present) = (inheritance.attributes, InheritedAttributes(of: state, stored: stored))
+        inheritance = (present, source)
+        return present == former ? nil : present
+    }
+
     // MARK: - Membership
 
     mutating func groupChanged() { store.groupChanged() }

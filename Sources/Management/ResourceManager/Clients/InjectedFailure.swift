@@ -28,10 +28,11 @@ enum InjectedFailure {
             resource: resource, agent: agent, operation: operation, attributes: [],
             transitionKey: "\(lastCall):-1:0:00000000-0000-0000-0000-000000000000")
         let time = cluster.wallTime(on: node)
-        let result = OperationResult(
+        var result = OperationResult(
             request: request, callID: lastCall < .max ? lastCall + 1 : lastCall, status: .done, code: .genericError,
             exitReason: "Simulated failure", lastRun: time, lastChange: time,
             digests: OperationDigests(request, metadata: nil))
+        result.hold = .started
         return [
             .change(HistoryChanges.record(result, node: node, nodeName: name)),
             .send(.reported(ActionReport(result, at: OperationTarget(member: node)))),

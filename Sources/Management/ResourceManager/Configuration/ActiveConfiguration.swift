@@ -13,6 +13,7 @@ struct ActiveConfiguration: Sendable {
     /// Whether the cluster options, alerts or constraints contain any `rule`, and must therefore be evaluated
     /// repeatedly.
     private(set) var hasRules = false
+    var deleted = DeletedResources()
     var secrets = KnownSecrets()
     private var remarks = ConfigurationWarnings()
 

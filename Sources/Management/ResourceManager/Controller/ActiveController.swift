@@ -1,6 +1,7 @@
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Executor
 import Fencing
 import TransitionGraph
@@ -186,8 +187,11 @@ struct ActiveController: Sendable {
         for entry in finished.completed { noteCandidate(entry, in: context) }
     }
 
-    /// Asks for another scheduler run if a successful action may have made an instance fit for promotion.
+    /// Asks for another scheduler run if a successful action may have made an instance fit for promotion, or a
+    /// guest free to move.
     private mutating func noteCandidate(_ entry: InFlightActions.Entry, in context: Context) {
+        // An interrupted migration is completed whatever the plan has become.
+        if entry.request.operation == "migrate_from" { reasonForAnotherRun = "\(entry.resource) has migrated" }
         guard entry.request["CRM_meta_promoted_max"] != nil else { return }
         if entry.request.isProbe { reasonForAnotherRun = "\(entry.resource) has been probed" }
         guard ["start", "demote"].contains(entry.request.operation) else { return }

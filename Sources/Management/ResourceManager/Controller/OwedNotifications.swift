@@ -1,4 +1,5 @@
 import CIB
+import CIBReading
 import TransitionGraph
 import XMLTree
 

@@ -1,6 +1,7 @@
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Executor
 import XMLTree
 
@@ -45,6 +46,16 @@ enum HistoryChanges {
     static func forget(_ key: OperationKey, node: some NodeStateOwner) -> [CIBOperation] {
         guard let path = path(of: key.resource, node: node), let id = xpathLiteral(key.description) else { return [] }
         return [.deleteMatching(xpath: "\(path)/lrm_rsc_op[@id=\(id)]")]
+    }
+
+    /// Deletes the entries of the migration by which a resource has come or gone, if this result is its successful stop.
+    static func forgetMigration(
+        endedBy result: OperationResult, node: some NodeStateOwner, in document: CIBDocument
+    ) -> [CIBOperation] {
+        guard result.migration != nil, result.request.operation == "stop", result.hold == ResourceHold.none,
+            let state = document.nodeState(of: node)
+        else { return [] }
+        return deleteEntries(of: result.request.resource, node: node, in: state, where: \.isFinishedMigrationStep)
     }
 
     /// Deletes the record of a resource's last failure, if there is one.

@@ -3,6 +3,7 @@ import Agents
 import Basics
 import CIB
 import CIBReading
+import Executor
 import TransitionGraph
 import XMLTree
 
@@ -36,11 +37,7 @@ struct ResourceCleanup {
         if resource == nil, !onlyFailed {
             document.section(.resources)?.forEachDescendant { if let id = $0.id { configured.insert(id) } }
         }
-        // The containers and addresses of a bundle have its ID as a prefix.
-        let bundles = document.section(.resources)?.children("bundle").compactMap(\.id) ?? []
-        func isDeleted(_ name: String) -> Bool {
-            !configured.contains(baseName(name)) && !bundles.contains { name.hasPrefix($0 + "-") }
-        }
+        func isDeleted(_ name: String) -> Bool { !configured.contains(baseName(name)) && !isPartOfBundle(name) }
         for state in states {
             guard let id = state.id else { continue }
             let active = resource == nil && !onlyFailed ? Set(resourcesThatMayBeActive(in: state)) : []
@@ -62,11 +59,39 @@ struct ResourceCleanup {
         if onlyFailed, let state = document.nodeState(of: place.node), !hasFailureRecord(place.resource, on: state) {
             return failCounts
         }
+        if Self.isReplacedByItsNode(place, in: document), !isConfigured(place.resource) { return failCounts }
         // Without probes, deleting the record of a running resource would make the cluster start it a second time.
         if !willReprobe, let state = document.nodeState(of: place.node), isAssumedRunning(place.resource, on: state) {
             return HistoryChanges.forgetFailures(of: place.resource, node: place.node, in: state) + failCounts
         }
         return HistoryChanges.forget(resource: place.resource, node: place.node) + failCounts
+    }
+
+    /// Returns whether a node holds a resource, but its agent refuses to work. If the resource has been deleted, that node
+    /// replaces its history in one change after a cleanup. Without any history, what it needs would be stopped under it.
+    private static func isReplacedByItsNode(_ place: Place, in document: CIBDocument) -> Bool {
+        document.history(of: place.resource, on: place.node).flatMap { unrecoveredFailure(in: sortedHistory(of: $0)) }
+            .map { $0.hold?.isHeld == true && OperationEvaluation(recorded: $0).isRefusal } ?? false
+    }
+
+    /// Returns how a node replaces the history of a deleted resource after a cleanup, if it has to.
+    static func replacement(at place: Place, _ inventory: Inventory, in document: CIBDocument) -> [ComponentEffect] {
+        let held = inventory.history(of: { $0 == place.resource }, recorded: { _ in nil })
+        guard !held.isEmpty || isReplacedByItsNode(place, in: document) else { return [] }
+        let edits =
+            HistoryChanges.forget(resource: place.resource, node: place.node)
+            + held.map { HistoryChanges.record($0, node: place.node) }
+        return [.change(edits, for: .ownHistory), .send(.reconsider(reason: "\(place.resource) was cleaned up"))]
+    }
+
+    private func isConfigured(_ resource: String) -> Bool {
+        guard let resources = document.section(.resources) else { return false }
+        return resources.firstDescendant(id: baseName(resource)) != nil || isPartOfBundle(resource)
+    }
+
+    /// The containers and addresses of a bundle have its ID as a prefix.
+    private func isPartOfBundle(_ resource: String) -> Bool {
+        document.section(.resources)?.children("bundle").contains { resource.hasPrefix("\($0.id ?? "")-") } ?? false
     }
 
     /// Returns the CIB operations that clear a resource's fail counts on a node. They also delete its `last_failure`

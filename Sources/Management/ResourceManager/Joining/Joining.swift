@@ -31,6 +31,7 @@ struct Joining: Sendable {
     /// Whether the CIB may lack this node's state, so that `memory` is the only copy.
     private(set) var owesReport = false
     private var isReporting = false
+    private var hasInherited = false
     private var memory = JoinMemory()
 
     /// The attribute of a `node_state` that says which run of the daemon it describes. Pacemaker does not have it.
@@ -58,10 +59,18 @@ struct Joining: Sendable {
     /// Notes that the members have the same CIB.
     ///
     /// - Parameter holders: The members that had it already.
-    mutating func membershipSettled(holders: [GroupMember], controller: NodeID) {
+    mutating func membershipSettled(holders: [GroupMember], controller: NodeID, in cluster: ClusterView) {
         recorded.formIntersection(holders)
         memory.merged(with: controller)
+        // The invitation will replace the state of an earlier daemon, with all that has been set there since.
+        guard hasInherited, let former = cluster.document.nodeState(of: cluster.settings.node),
+            !Self.describes(.init(node: cluster.settings.node, incarnation: cluster.incarnation), cluster.document)
+        else { return }
+        memory.applyChanges(in: former)
     }
+
+    /// Takes the transient attributes of an earlier daemon, as a `node_state`, for this node's first report.
+    mutating func inherit(_ state: XMLElement) { (memory.inherited, hasInherited) = (state, true) }
 
     /// Notes an announcement of the DC, which makes none before step 1.
     mutating func controllerIsActive(in cluster: ClusterView) {
@@ -97,7 +106,7 @@ struct Joining: Sendable {
     /// Notes that the CIB has this node's report.
     mutating func reportEnded(in cluster: ClusterView) {
         invariant(isReporting, "a report was applied that this node had not begun")
-        (isReporting, owesReport) = (false, false)
+        (isReporting, owesReport, memory.inherited) = (false, false, nil)
         memory.save([], from: cluster.document)
         memory.forgetSeparations(from: cluster.members.map(\.node))
     }
@@ -167,11 +176,20 @@ struct JoinMemory: Sendable {
     private(set) var common: [String: XMLElement] = [:]
     /// Whether an executor has recorded a result since `own` was saved.
     var hasNewResults = false
+    /// The attributes of an earlier daemon, which stand in for this node's state until its first report.
+    fileprivate var inherited: XMLElement?
     private var separations: [NodeID: [String: XMLElement]] = [:]
 
     fileprivate mutating func save(_ ids: [String], from document: CIBDocument) {
         (own, common, hasNewResults) = ([:], [:], false)
-        for id in ids { own[id] = document.nodeState(of: NodeStateID(id)) }
+        for id in ids { own[id] = id == inherited?.id ? inherited : document.nodeState(of: NodeStateID(id)) }
+    }
+
+    /// Takes over what others have set or deleted in the `node_state` of this node's earlier daemon.
+    fileprivate mutating func applyChanges(in former: XMLElement) {
+        guard let id = former.id, let state = own[id] else { return }
+        own[id] = InheritedAttributes.applying(changesIn: former, to: state)
+        if inherited != nil { inherited = own[id] }
     }
 
     /// Drops an attribute that a local client has set or deleted since, so that a report does not change it.
@@ -184,7 +202,7 @@ struct JoinMemory: Sendable {
             }
             return state
         }
-        (own, common) = (own.mapValues(remove), common.mapValues(remove))
+        (own, common, inherited) = (own.mapValues(remove), common.mapValues(remove), inherited.map(remove))
     }
 
     fileprivate mutating func separated(from nodes: [NodeID]) {

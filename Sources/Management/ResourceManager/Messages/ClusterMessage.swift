@@ -52,7 +52,7 @@ extension ManagerMessage {
         case .hello: .state
         case .activity, .retriesPlanned, .reloadService, .serviceReloaded, .execute, .shutDown, .departing, .load,
             .clock, .paused, .witnessProblem, .enabledAtBoot, .defects, .findings, .fencingEvidence, .runTask,
-            .taskFinished:
+            .taskFinished, .deletedResources:
             .view
         case .notification: .view  // Its sender repeats it if the next view can read it.
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,

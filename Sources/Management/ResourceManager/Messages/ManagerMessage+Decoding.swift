@@ -45,6 +45,7 @@ extension ManagerMessage {
             let unrecorded = try reader.readList { (reader) throws(DecodingFailure) in try reader.readText() }
             return .departing(DepartureNotice(stage: stage, leftRunning: left, unrecorded: unrecorded))
         case .activity: return .activity(try ActivityAnnouncement(from: &reader))
+        case .deletedResources: return .deletedResources(try reader.readElement())
         case .retriesPlanned:
             return .retriesPlanned(
                 try reader.readList { (reader) throws(DecodingFailure) in

@@ -35,6 +35,9 @@ extension ManagerMessage {
         case .activity(let announcement):
             writer.write(Kind.activity.rawValue)
             announcement.write(to: &writer)
+        case .deletedResources(let element):
+            writer.write(Kind.deletedResources.rawValue)
+            writer.write(element)
         case .retriesPlanned(let retries):
             writer.write(Kind.retriesPlanned.rawValue)
             writer.writeList(retries) { writer, retry in
@@ -162,7 +165,7 @@ extension ManagerMessage {
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
         case paused, witnessProblem, enabledAtBoot, departing, defects, findings
         case retriesPlanned, reloadService, serviceReloaded, fencingEvidence, runTask, taskFinished
-        case notification
+        case notification, deletedResources
     }
 }
 

@@ -24,6 +24,8 @@ enum ManagerMessage: Sendable, Equatable {
     case activity(ActivityAnnouncement)
     /// The DC says when it will retry the resources that have failed on every node. Since protocol version 4.
     case retriesPlanned([PlannedRetry])
+    /// What the sender remembers of deleted resources (`DeletedResources.element`), after a membership change.
+    case deletedResources(XMLElement)
     /// Asks a member to reload a service. It answers with `serviceReloaded`. Since protocol version 4.
     case reloadService(ServiceReload)
     case serviceReloaded(key: String, failure: String?)

@@ -60,13 +60,13 @@ struct OperationRunner: Sendable {
         return [.findings(.healthChecks, findings)]
     }
 
-    mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
+    mutating func configurationChanged(_ maintenance: EndedMaintenance, in cluster: ClusterView) -> [ComponentEffect] {
         leftovers.configurationChanged(in: cluster)
         let (reader, checked) = (cluster.reader, cluster.primitives(ifAnyUses: "health-check"))
         executor.setHealthChecks(
             Dictionary(checked.compactMap { each in reader.healthCheck(of: each).map { (each.id, $0) } }) { $1 })
         return updateHealthFindings() + watched.configurationChanged(in: cluster)
-            + units.configurationChanged(in: cluster) + links.configurationChanged(in: cluster)
+            + units.configurationChanged(maintenance, in: cluster) + links.configurationChanged(in: cluster)
     }
 
     /// Converts a request from an operation executor into agent runs, CIB changes and result messages.
@@ -96,7 +96,7 @@ struct OperationRunner: Sendable {
         case .cancel(let timer): return [.emit(.cancel(.executor(timer, remote: remote)))]
         case .note(let note): return [.emit(.noteInJournal(note))]
         case .log(let text): return [.log(.info, text)]
-        case .began(let result): return record(result, at: place, in: cluster)
+        case .began(let result), .expects(let result): return record(result, at: place, in: cluster)
         case .finished(let result) where result.request.isServiceReload:
             return AgentOutput(result: result, secrets: cluster.secrets).lines.map { .log(.info, $0) } + [
                 ServiceReload.answer(ActionReport(result, at: place))
@@ -159,7 +159,8 @@ struct OperationRunner: Sendable {
         in cluster: ClusterView
     ) -> [ComponentEffect] {
         let edits = HistoryChanges.record(result, node: place, nodeName: cluster.settings.nodeName)
-        return [.change(edits + failCount, for: .ownHistory)]
+        let ended = HistoryChanges.forgetMigration(endedBy: result, node: place, in: cluster.document)
+        return [.change(edits + ended + failCount, for: .ownHistory)]
     }
 
     /// Records the deleted resources that may be active although the CIB has no history of them, as when one is deleted
@@ -188,14 +189,14 @@ extension ActionReport {
     init(_ result: OperationResult, at place: OperationTarget) {
         let request = result.request
         // The actions that follow must not run if a reload did not happen, or were planned from outdated history.
+        let hasSurprised = request.isVerification || request.isProbe && result.hold == .unseen
         let isMisleading =
-            result.needsRestart
-            || result.request.isVerification && !result.confirmsHistory && !result.judgement.isUnexpected
+            result.needsRestart || hasSurprised && !result.confirmsHistory && !result.judgement.isUnexpected
         self.init(
             node: place.member, remote: place.remote, transitionKey: request.transitionKey, key: request.key,
             status: isMisleading ? .cancelled : result.status, code: result.code,
             expectedCode: request.expectedCode, exitReason: result.exitReason,
-            ignoresFailure: request["CRM_meta_on_fail"] == "ignore", isCancellation: false)
+            ignoresFailure: request.ignoresFailure, isCancellation: false)
     }
 
     /// Creates the report that a request will never have a result.

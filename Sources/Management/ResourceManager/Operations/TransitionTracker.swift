@@ -1,6 +1,7 @@
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Executor
 
 /// Tracks the DC's work on every member: which actions are running, and whether the DC last reported being idle,
@@ -8,6 +9,7 @@ import Executor
 struct TransitionTracker: Sendable {
     private(set) var inFlight = InFlightActions()
     private(set) var restarts = RestartBackoff()
+    var maintenance = EndedMaintenance()
     private var announcement: ActivityAnnouncement?
     /// When the DC will retry each resource that has failed on every node.
     private var retries: [String: Instant] = [:]
@@ -182,10 +184,11 @@ struct TransitionTracker: Sendable {
     func actionTimedOut(_ transitionKey: String, in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isControllerActive, let entry = inFlight.first(transitionKey: transitionKey) else { return [] }
         let (node, time) = (cluster.name(of: entry.node), cluster.wallTime(on: entry.node))
-        let result = OperationResult(
+        var result = OperationResult(
             request: entry.request, callID: -1, status: .timedOut, code: .genericError,
             exitReason: "the node did not report a result in time", lastRun: time, lastChange: time,
             digests: OperationDigests(entry.request, metadata: nil))
+        result.hold = .started
         var report = ActionReport(result, at: entry.place)
         report.key = entry.key
         return [

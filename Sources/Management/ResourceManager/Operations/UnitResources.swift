@@ -24,18 +24,11 @@ struct UnitResources: Sendable {
         var isStopped: Bool?
     }
 
-    /// The transition key of the probes that no transition has asked for.
-    private static let ownKey = "0:-1:7:00000000-0000-0000-0000-000000000000"
-
     /// By the resource's ID in the operation history.
     private var entries: [String: Entry] = [:]
     /// The IDs of all primitives, or none if no resource is a unit.
     private var configured: Set<String> = []
     private var unmanaged: Set<String> = []
-    private var unmanagedEverywhere: Set<String> = []
-    private var nodesInMaintenance: Set<String> = []
-    /// The primitives that may have been moved by hand in a maintenance that the last change has ended.
-    private var returned: Set<String> = []
     private var controls: [String: UnitControl] = [:]
 
     /// Whether any configured resource is of the `systemd` or `service` class.
@@ -43,31 +36,16 @@ struct UnitResources: Sendable {
 
     // MARK: - Drop-ins
 
-    mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
-        var (ids, hasUnits, mayBeUnmanaged) = (Set<String>(), false, false)
+    mutating func configurationChanged(_ maintenance: EndedMaintenance, in cluster: ClusterView) -> [ComponentEffect] {
+        var (ids, hasUnits) = (Set<String>(), false)
         let configuration = cluster.configuration.plain.configuration
         configuration.child("resources")?.forEachDescendant { element in
             if element.name == "primitive", let id = element.id { ids.insert(id) }
             if element["class"] == "systemd" || element["class"] == "service" { hasUnits = true }
         }
-        let former = (resources: unmanagedEverywhere, nodes: nodesInMaintenance)
-        (configured, unmanaged, unmanagedEverywhere, nodesInMaintenance) = (hasUnits ? ids : [], [], [], [])
-        if hasUnits {
-            configuration.forEachDescendant {
-                if let name = $0["name"], name == "is-managed" || name.hasPrefix("maintenance") {
-                    mayBeUnmanaged = true
-                }
-            }
-        }
-        // Evaluating inherited meta-attributes is expensive, so it is skipped in the usual case.
-        if mayBeUnmanaged {
-            let reader = cluster.reader
-            nodesInMaintenance = Set(cluster.settings.nodes.map(\.name).filter(reader.isInMaintenance))
-            unmanagedEverywhere = ids.subtracting(reader.primitives().filter(\.isManaged).map(\.id))
-            unmanaged = reader.isInMaintenance(node: cluster.settings.nodeName) ? ids : unmanagedEverywhere
-        }
-        returned = (former.nodes.isSubset(of: nodesInMaintenance) ? former.resources : configured).subtracting(
-            unmanagedEverywhere)
+        configured = hasUnits ? ids : []
+        unmanaged =
+            hasUnits && cluster.reader.isInMaintenance(node: cluster.settings.nodeName) ? ids : maintenance.unmanaged
         entries = entries.filter { configured.contains(baseName($0.key)) }
         return updateControls()
     }
@@ -107,11 +85,11 @@ struct UnitResources: Sendable {
     ) -> (effects: [ComponentEffect], isReported: Bool) {
         var request = result.request
         let isStopped = result.status == .done && result.code == (request.operation == "stop" ? .ok : .notRunning)
-        let isReported = request.transitionKey != Self.ownKey || result.status == .done && !isStopped
+        let isReported = request.transitionKey != OperationRequest.ownProbeKey || result.status == .done && !isStopped
         guard let entry = entries[request.resource] else { return ([], isReported) }
         let isLatest = request.interval == .zero && request.transitionKey == entry.request.transitionKey
         if isLatest, result.judgement.isProbe, result.status == .done, !isStopped, !request.stopsUnit,
-            request.transitionKey != Self.ownKey, mayRunElsewhere(request, in: cluster),
+            request.transitionKey != OperationRequest.ownProbeKey, mayRunElsewhere(request, in: cluster),
             response(to: request.resource, isProbed: true, in: cluster) == .stop
         {
             request.stopsUnit = true
@@ -132,30 +110,19 @@ struct UnitResources: Sendable {
     // MARK: - Units that should be stopped
 
     /// Probes the units that are active although their resource is stopped on this node.
-    func conditionsRead(_ conditions: [String: UnitCondition], in cluster: ClusterView) -> [ComponentEffect] {
+    func conditionsRead(_ conditions: [String: UnitCondition], _ maintenance: EndedMaintenance, in cluster: ClusterView)
+        -> [ComponentEffect]
+    {
         guard cluster.isSettled, cluster.phase == .running else { return [] }
         let strays = entries.filter { $1.isStopped == true && !$1.isBusy && conditions[$1.unit]?.isActive == true }
         return strays.sorted { $0.key < $1.key }.compactMap { resource, entry in
-            guard let response = response(to: resource, isProbed: false, in: cluster) else { return nil }
+            guard !maintenance.awaitsProbe(of: resource),
+                let response = response(to: resource, isProbed: false, in: cluster)
+            else { return nil }
             var probe = OperationRequest(
-                unitProbeLike: entry.request, transitionKey: Self.ownKey)
+                unitProbeLike: entry.request, transitionKey: OperationRequest.ownProbeKey)
             probe.stopsUnit = response == .stop
             return .executor(.executionRequested(probe))
-        }
-    }
-
-    /// For the DC, returns the changes that have units probed again where they were stopped before a maintenance. One
-    /// that has been moved by hand would otherwise be started again on its old node.
-    func refreshAfterMaintenance(in cluster: ClusterView) -> [CIBOperation] {
-        guard !returned.isEmpty else { return [] }
-        return cluster.members.flatMap { member in
-            (cluster.document.histories(of: member.node)?.children ?? []).flatMap { history -> [CIBOperation] in
-                guard let id = history.id, returned.contains(id), ["systemd", "service"].contains(history["class"]),
-                    history["shutdown-lock"] == nil, !mayEndActive(sortedHistory(history.children)),
-                    !history.children.contains(where: { OperationEvaluation(recorded: $0).isFailure })
-                else { return [] }
-                return HistoryChanges.forget(resource: id, node: member.node)
-            }
         }
     }
 

@@ -111,7 +111,11 @@ struct ServiceStates: Sendable {
 
     /// Returns what the newest conclusive operation of an `lrm_resource` says.
     private static func record(_ entry: XMLElement) -> Record {
-        let history = sortedHistory(of: entry)
+        // A monitor that could not be launched says nothing about a service that has been running.
+        let history = sortedHistory(of: entry).filter {
+            ![.started, .promoted].contains($0.hold) || $0["operation"] != "monitor"
+                || OperationEvaluation(recorded: $0).status != .notInstalled
+        }
         let states = history.reversed().lazy.compactMap { record in state(after: record).map { (record, $0) } }
         guard let (last, state) = states.first else { return Record(state: .unprobed) }
         guard let failure = state == .failed ? last : unrecoveredFailure(in: history) else {
@@ -127,7 +131,7 @@ struct ServiceStates: Sendable {
         if record.isPendingOperation {
             return ["start": .starting, "stop": .stopped, "promote": .started, "demote": .demoted][operation]
         }
-        if result.foundNothing { return .absent }
+        if result.foundNothing, record.hold != .started, record.hold != .promoted { return .absent }
         guard result.status == .done else { return .failed }
         switch (operation, result.code.withoutDegradation) {
         case ("stop", .ok): return .stopped

@@ -31,6 +31,45 @@ extension ConstraintReader {
         if state.nodeOrder.contains(where: { state.nodes[$0].attributes.keys.contains { $0.hasPrefix(prefix) } }) {
             for resource in placement.topLevel { applyDeadLinks(resource) }
         }
+        for doubt in state.doubts where doubt.obstacle != nil { holdBack(doubt) }
+        for (index, node) in state.possibleRenames {
+            keepInPlace(state.placementUnit(of: index), because: .doubt(node: state.nodes[node].name))
+        }
+        for index in state.misconfigured { keepInPlace(state.placementUnit(of: index), because: .failure(.fatalError)) }
+        for index in state.arriving where !state.resources[index].isDeleted { preferMigrationTarget(index) }
+    }
+
+    // MARK: - Doubts and migrations
+
+    /// Keeps a resource from starting while it may be running where it cannot be stopped. The other instances of an
+    /// anonymous clone may start, but are not promoted (see `Placer.holdBackPromotions`).
+    private mutating func holdBack(_ doubt: Doubt) {
+        let (unit, cause) = (
+            state.placementUnit(of: doubt.resource), ScoreCause.doubt(node: state.nodes[doubt.node].name)
+        )
+        guard placement[doubt.resource].isManaged else { return }
+        if unit == doubt.resource { return keepInPlace(unit, because: cause) }
+        addScore(unit, on: doubt.node, .minusInfinity, because: cause)
+    }
+
+    /// Bans a resource from all nodes on which it is not active.
+    private mutating func keepInPlace(_ index: ResourceIndex, because cause: ScoreCause) {
+        let active = locations(of: index, .current)
+        for node in state.nodeOrder where !active.contains(node) {
+            addScore(index, on: node, .minusInfinity, because: cause)
+        }
+    }
+
+    /// Lets a guest finish its migration whatever the plan has become, because the alternative is to restart it.
+    private mutating func preferMigrationTarget(_ index: ResourceIndex) {
+        guard let target = placement[index].migrationTarget, placement.isAvailable(target) else { return }
+        shared.ledger?.withdraw(since: 0, of: [index])
+        for node in state.nodeOrder where node == target || placement[index, node].isCandidate {
+            let score = node == target ? .infinity : min(placement[index, node].score, .zero)
+            shared.ledger?.record(index, node, score, .migration)
+            placement[index, node].score = score
+            placement[index, node].isCandidate = true
+        }
     }
 
     // MARK: - Criteria

@@ -22,6 +22,10 @@ package enum ScoreCause: Sendable, Hashable {
     case failureThreshold
     /// The resource is active elsewhere, and its next start on this node is delayed by the restart backoff.
     case restartBackoff
+    /// The resource may be running on the named node, where it cannot be stopped now.
+    case doubt(node: String)
+    /// The resource has arrived on the target of a live migration, which has yet to be completed.
+    case migration
     /// The interface that a virtual IP address would use on this node has no carrier.
     case deadLink
     /// A database has no primary, and the node has every commit.

@@ -10,6 +10,9 @@ internal import XMLTree
 func addSafetyOrderings(to graph: TransitionGraph, _ state: ClusterState, _ plan: ActionPlan) -> TransitionGraph {
     if state.input.options.matchesPacemaker { return graph }
     var graph = graph
+    graph.orderCleanupStops(state, plan)
+    graph.orderDeletions(state, plan)
+    graph.keepDependenciesOfUnstoppableCopies(state)
     graph.holdActionsForVerification(state, plan)
     graph.holdStartsForDeletions(state, plan)
     graph.holdRestartsForProbes()
@@ -23,14 +26,13 @@ extension TransitionGraph {
         var node: String?
     }
 
-    /// Marks the probes of `UnverifiedHistory`, and makes the other actions of their resources wait for them, with the
-    /// stops that come before those actions.
+    /// Marks the probes of `UnverifiedHistory`, and makes all other operations on related resources wait for them.
     ///
     /// A resource may seem to be active on two nodes, for example, although one copy was stopped while its node's
     /// daemon was down. Nothing must be restarted for that. The probes of a node's clones also precede all stops there,
     /// because they may restore the promotion scores and attributes on which other resources depend.
     fileprivate mutating func holdActionsForVerification(_ state: ClusterState, _ plan: ActionPlan) {
-        var (probes, cloneProbes): ([String?: [ActionID]], [String?: [ActionID]]) = ([:], [:])
+        var verifications: [(action: Action, resource: Resource, isActive: Bool)] = []
         for (index, action) in actions.enumerated() where action.isProbe {
             let planned = plan.actions[ActionIndex(action.id)]
             guard let resource = planned.resource.map({ state.resources[$0] }), let node = planned.node,
@@ -38,23 +40,38 @@ extension TransitionGraph {
             else { continue }
             let subject: UnverifiedHistory.Subject = resource.isDeleted ? .deleted : .configured
             actions[index].attributes.append(.init(UnverifiedHistory.probeAttribute, subject.rawValue))
-            probes[action.primitive, default: []].append(action.id)
-            if state.resources[resource.root].isClone { cloneProbes[action.node, default: []].append(action.id) }
+            verifications.append((action, resource, resource.activeNodes.contains(node)))
         }
-        if probes.isEmpty { return }
+        if verifications.isEmpty { return }
+        let related = ResourceDependencies(
+            configuration: state.input.cib.child("configuration") ?? XMLElement("configuration"))
+        func component(of action: Action) -> Int { related.component(of: action.primitive ?? "") }
+        let probes = Dictionary(grouping: verifications.map(\.action), by: component).mapValues { $0.map(\.id) }
+        let clones = verifications.filter { $0.isActive && state.resources[$0.resource.root].isClone }.map(\.action)
+        let cloneProbes = Dictionary(grouping: clones, by: \.node).mapValues { $0.map(\.id) }
         let ancestry = GraphAncestry(self)
         // Nothing that a probe needs itself may wait, such as the start of a remote node's connection.
-        let needed = ancestry.everything(before: probes.values.flatMap(\.self))
+        let needed = ancestry.everything(before: verifications.map(\.action.id))
         let operations = actions.filter { $0.kind == .resource && !$0.isProbe && !needed.contains($0.id) }
-        let stops = Set(operations.filter { ["stop", "demote"].contains($0.operation) }.map(\.id))
+        let own = Dictionary(grouping: verifications.map(\.action), by: \.primitive).mapValues { $0.map(\.id) }
         var awaited: [ActionID: Set<ActionID>] = [:]
         for action in operations {
-            let clones = stops.contains(action.id) ? cloneProbes[action.node] ?? [] : []
-            guard case let own = probes[action.primitive, default: []] + clones, !own.isEmpty else { continue }
-            let earlier = stops.contains(action.id) ? ancestry.everything(before: [action.id]).intersection(stops) : []
-            for held in earlier.union([action.id]) { awaited[held, default: []].formUnion(own) }
+            let isHarmless = action.operation == "monitor" || action.operation == "cancel"
+            awaited[action.id] = (isHarmless ? own[action.primitive] : probes[component(of: action)]).map(Set.init)
+        }
+        let stops = operations.filter(\.endsRole)
+        for (node, probes) in cloneProbes {
+            let earlier = ancestry.everything(before: stops.filter { $0.node == node }.map(\.id))
+            for stop in stops where earlier.contains(stop.id) { awaited[stop.id, default: []].formUnion(probes) }
         }
         addInputs(awaited.mapValues { $0.sorted() })
+        // A node stops a second copy of a unit by itself, so it must know first whether there still is another.
+        let units = verifications.filter {
+            $0.isActive && ["systemd", "service"].contains($0.action.resource?.standard)
+        }
+        let first = Dictionary(grouping: units.map(\.action), by: \.primitive).mapValues { $0.map(\.id) }
+        let later = actions.filter { $0.isProbe && first[$0.primitive]?.contains($0.id) == false }
+        addInputsUnlessCircular(later.flatMap { probe in first[probe.primitive, default: []].map { ($0, probe.id) } })
     }
 
     /// Makes the probes and starts of resources that run nowhere wait until deleted resources have stopped.
@@ -91,7 +108,8 @@ extension TransitionGraph {
     ///   load throttling delays the stop.
     package mutating func holdRestartsForProbes() {
         if !actions.contains(where: \.isProbe) { return }
-        let running = Set(actions.lazy.filter { $0.operation == "stop" }.compactMap { $0.resource?.id })
+        let running = Set(
+            actions.lazy.filter { $0.operation == "stop" && !$0.isCleanupStop }.compactMap { $0.resource?.id })
         let probes = Set(
             actions.lazy.filter { $0.isProbe && !running.contains($0.resource?.id ?? "") }.map(\.id))
         if probes.isEmpty || running.isEmpty { return }
@@ -101,7 +119,7 @@ extension TransitionGraph {
         }
         let ancestry = GraphAncestry(self)
         var awaited: [ActionID: [ActionID]] = [:]
-        for action in actions where action.operation == "stop" || action.operation == "demote" {
+        for action in actions where action.endsRole && !action.isCleanupStop {
             guard let resource = action.resource, let start = starts[Place(resource: resource.id, node: action.node)]
             else { continue }
             awaited[action.id] = ancestry.everything(before: [start])
@@ -136,5 +154,8 @@ extension TransitionGraph {
 
 extension TransitionGraph.Action {
     /// The ID of the action's resource, without a clone instance number.
-    fileprivate var primitive: String? { resource.map { baseName($0.id) } }
+    var primitive: String? { resource.map { baseName($0.id) } }
+
+    /// Whether the action is a stop or a demotion.
+    var endsRole: Bool { operation == "stop" || operation == "demote" }
 }

@@ -16,7 +16,7 @@ struct Task: Hashable, Sendable {
         "start", "running", "stop", "stopped", "promote", "promoted", "demote", "demoted", "notify", "notified",
         "monitor",
         "migrate_to", "migrate_from", "reload-agent", "cancel", "delete", "lrm_delete", "clear_failcount", "stonith",
-        "do_shutdown", "maintenance_nodes", "reload", "asyncmon", "on", "off", "reboot",
+        "do_shutdown", "maintenance_nodes", "reload", "asyncmon", "on", "off", "reboot", "stop",
     ]
     static let start = Task(0)
     static let running = Task(1)
@@ -39,6 +39,8 @@ struct Task: Hashable, Sendable {
     static let fence = Task(18)
     static let shutdown = Task(19)
     static let maintenanceNodes = Task(20)
+    /// The stop that ends a `Doubt`. It is a task of its own so that no ordering makes it imply other actions.
+    static let cleanupStop = Task(26)
 
     /// The pseudo-action that marks this task as complete for a group, clone or bundle, such as `running` for `start`,
     /// or `nil` if there is none.

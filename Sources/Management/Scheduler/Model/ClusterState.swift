@@ -25,6 +25,18 @@ struct ClusterState: Sendable {
     var resourceDefaults: XMLElement?
     var operationDefaults: XMLElement?
     var failedOperations: [FailedOperation] = []
+    var doubts: [Doubt] = []
+    /// The primitives that a node has never run, and whose probe there has reported a configuration error. Pacemaker
+    /// would stop their healthy copies too.
+    var misconfigured: [ResourceIndex] = []
+    /// The primitives that have left the source of a live migration, and await `migrate_from` on its target.
+    var arriving: [ResourceIndex] = []
+    /// The copies that a node holds but cannot stop, and whose dependencies the constraints do not keep in place.
+    var unstoppable: [(resource: ResourceIndex, node: NodeIndex)] = []
+    /// The new primitives that may be one of those under another name, with the node of that copy.
+    var possibleRenames: [(resource: ResourceIndex, node: NodeIndex)] = []
+    /// What the controller remembers of the resources that are no longer configured.
+    var deleted = DeletedResources()
     /// For each promotable clone, the nodes assumed to still have a promoted instance although their cluster daemon has
     /// stopped. This happens if the daemon stops while the node is in maintenance mode.
     var leftPromoted: [ResourceIndex: Set<NodeIndex>] = [:]
@@ -99,6 +111,11 @@ extension ClusterState {
             current = resources[parent].parent
         }
         return false
+    }
+
+    /// Returns what a failure of a primitive bans: the primitive itself, or its clone if the instances are anonymous.
+    func placementUnit(of resource: ResourceIndex) -> ResourceIndex {
+        resources[resource].flags.contains(.unique) ? resource : resources[resource].root
     }
 
     /// Whether a resource is a bundle or is part of one.

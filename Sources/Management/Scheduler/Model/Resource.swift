@@ -101,7 +101,7 @@ struct Resource: Sendable {
     var activeNodes: [NodeIndex] = []
     /// The nodes on which the resource's state is known from a probe or other history.
     var probedNodes = NodeSet()
-    /// The nodes on which it is active according to `UnverifiedHistory`.
+    /// The nodes on which its state comes from `UnverifiedHistory`.
     var unverifiedNodes = NodeSet()
     var pendingAction: String?
     var pendingNode: NodeIndex?

@@ -24,7 +24,7 @@ struct SharedPhaseState: Sendable {
     var digests: [DigestKey: OperationDigests] = [:]
     private var taskNames = Task.wellKnown
     private var tasksByName: [String: Task] = Dictionary(
-        uniqueKeysWithValues: Task.wellKnown.enumerated().map { ($1, Task(UInt32($0))) })
+        Task.wellKnown.enumerated().map { ($1, Task(UInt32($0))) }, uniquingKeysWith: { first, _ in first })
 
     struct ParameterKey: Hashable {
         var resource: ResourceIndex

@@ -26,6 +26,8 @@ struct ResourceWorkingState: Sendable {
         /// An attempt to assign the resource found no node. The planner then makes its stop required and its start
         /// unrunnable.
         static let unplaced = Flags(rawValue: 1 << 14)
+        /// It is blocked only because its monitor cannot be launched. No fault is known, so its dependents keep running.
+        static let unmonitored = Flags(rawValue: 1 << 15)
     }
 
     var flags: Flags = .unassigned
@@ -51,6 +53,8 @@ struct ResourceWorkingState: Sendable {
     var sortedPosition: Int32 = -1
 
     var isManaged: Bool { flags.contains(.managed) }
+    /// Whether it is blocked in a state on which its dependents cannot rely.
+    var isBlockedByFault: Bool { flags.contains(.blocked) && !flags.contains(.unmonitored) }
 }
 
 /// The part of a node's state that changes during a scheduler run. It initially reflects the CIB. A remote node is

@@ -56,7 +56,9 @@ extension Planner {
             named: "do_shutdown-\(state.nodes[node].name)", .shutdown, on: node, optional: false)
         for index in plan.actions.indices.reversed() {
             let action = plan.actions[index]
-            guard action.node == node, action.task == .stop, let resource = action.resource else { continue }
+            guard action.node == node, action.task == .stop || action.task == .cleanupStop,
+                let resource = action.resource
+            else { continue }
             let flags = state.resources[resource].flags
             let working = placement[resource]
             if flags.contains(.maintenance) || placement[node].flags.contains(.maintenance) { continue }

@@ -1,6 +1,7 @@
 import Agents
 import Basics
 import CIBReading
+import TransitionGraph
 
 extension Planner {
     mutating func planActions() {
@@ -12,6 +13,10 @@ extension Planner {
             for resource in placement.topLevel { clearFailCountsIfRemoved(resource) }
         }
         for resource in placement.topLevel { planActions(resource) }
+        for doubt in state.doubts where doubt.obstacle == nil {
+            let stop = action(doubt.resource, ActionKey(.cleanupStop), .cleanupStop, on: doubt.node, optional: false)
+            plan.actions[stop].setMeta(TransitionGraph.Action.cleanupMark, "true")
+        }
         orderRemoteConnections()
         planFencingAndShutdowns()
     }
@@ -118,7 +123,7 @@ extension Planner {
             } else if working.nextRole == .promoted {
                 needsPromote = true
             }
-        } else if working.flags.contains(.blocked) {
+        } else if working.isBlockedByFault {
             needsStop = true
         } else if working.currentRole > .started, current != nil, let assigned {
             let start = startAction(index, on: assigned, optional: true)
@@ -142,9 +147,7 @@ extension Planner {
             role = next
         }
         let original = placement[index].currentRole
-        while original <= placement[index].nextRole, role != original,
-            !placement[index].flags.contains(.blocked)
-        {
+        while original <= placement[index].nextRole, role != original, !placement[index].isBlockedByFault {
             let next = RoleTransitions.step(from: role, towards: original)
             let isRequired = needsStop || (next == .promoted && needsPromote)
             guard let change = RoleTransitions.change(from: role, to: next) else { break }

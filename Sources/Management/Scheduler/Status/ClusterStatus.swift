@@ -14,6 +14,8 @@ package struct ClusterStatus: Sendable, Equatable {
     /// The failed operations to show in the status. Probes that could not run the agent, for example because it is not
     /// installed, are left out.
     package var failures: [FailedAction]
+    /// The resources that may be running where they are not shown, and cannot be stopped there now.
+    package var heldBack: [HeldBackResource] = []
 
     // The following properties are set only with `SchedulerOptions.reportsDetails`.
 

@@ -42,6 +42,13 @@ struct StatusReader: DecidingPhase {
         var status = ClusterStatus(
             summary: summary(), nodes: state.nodeOrder.map { node($0) }, resources: resources.map { resource($0) },
             failures: failures())
+        status.heldBack = state.doubts.compactMap { doubt in
+            let resource = state.resources[doubt.resource]
+            let name = resource.flags.contains(.unique) ? resource.id : resource.configurationID
+            return doubt.obstacle.map {
+                HeldBackResource(name: name, node: state.nodes[doubt.node].name, isHeld: doubt.isHeld, obstacle: $0)
+            }
+        }
         guard let constraints else { return status }
         for (position, node) in state.nodeOrder.enumerated() {
             status.nodes[position].attributes = attributes(of: node)

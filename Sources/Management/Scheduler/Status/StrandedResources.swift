@@ -78,8 +78,13 @@ extension PlanReader {
         let known = resource.agent?.known ?? KnownAgent(nil)
         // An agent may ban an instance on purpose, because its data is out of date.
         if state.resources[resource.root].flags.contains(.promotable), !known.guardsPromotion { return false }
-        return placement[index].isManaged && state.targetRole(of: index) != .stopped
-            && Bool(flagText: resource.meta["auto-retry"] ?? "") ?? known.isRetried
+        let isRemote =
+            state.hasRemoteNodes
+            && shared.failureBans.contains { $0.resource == index && state.nodes[$0.node].isRemoteKind }
+        let isHeldBack = state.doubts.contains { $0.resource == index && $0.obstacle != nil }
+        return placement[index].isManaged && state.targetRole(of: index) != .stopped && !isHeldBack
+            && Bool(flagText: resource.meta["auto-retry"] ?? "")
+                ?? known.isRetried(onRemoteNode: isRemote, leftovers: resource.meta["leftover-processes"])
     }
 
     /// Returns whether trying a resource on another node would take along nothing that is running, except addresses.

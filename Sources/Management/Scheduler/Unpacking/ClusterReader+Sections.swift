@@ -13,6 +13,7 @@ extension ClusterReader {
         state.options.isQuorate = TextValue.isTrue(state.input.cib["have-quorum"])
         state.options.delayedStarts = DelayedStarts(in: state.input.cib)
         state.options.unitDefaults = UnitDefaults(in: state.input.cib)
+        if !state.input.options.matchesPacemaker { state.deleted = DeletedResources(in: state.input.cib) }
         readOptions(configuration?.child("crm_config"))
         readNodes(configuration?.child("nodes"))
         let resources = resourcesWithGuests(configuration?.child("resources"))

@@ -51,7 +51,7 @@ extension ClusterReader {
         }
     }
 
-    private mutating func fenceIfLost(_ index: ResourceIndex, on node: NodeIndex) {
+    mutating func fenceIfLost(_ index: ResourceIndex, on node: NodeIndex) {
         let nodeFlags = placement[node].flags
         guard !nodeFlags.contains(.online), !nodeFlags.contains(.maintenance), placement[index].isManaged else {
             return
@@ -160,6 +160,7 @@ extension ClusterReader {
 
     private func isMultiplyActive(_ index: ResourceIndex) -> Bool {
         guard state.resources[index].isPrimitive else { return false }
+        if state.resources[index].activeNodes.count == 2, state.arriving.contains(index) { return false }
         let activity = activity(of: index)
         return (state.resources[index].flags.contains(.needsFencing) ? activity.all : activity.clean) > 1
     }

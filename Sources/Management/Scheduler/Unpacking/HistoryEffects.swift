@@ -11,6 +11,12 @@ struct HistoryUnpackState {
     var lastFailure: XMLElement?
     /// Whether the history ends with a failure. Nothing in it expires then, or the resource would seem to be healthy.
     var needsRecovery = false
+    /// Whether the resource is blocked until its agent can be launched again.
+    var lacksAgent = false
+    /// Whether anything else than the monitors of such an agent has failed, so that the resource may be unhealthy.
+    var hasFailed = false
+    /// Whether the agent cannot be launched, but the resource has been found running on another node.
+    var isDisplaced = false
 }
 
 extension ClusterReader {
@@ -21,7 +27,7 @@ extension ClusterReader {
     /// Applies one history entry to the resource's state. Call it with the oldest entry first.
     mutating func readOperation(_ element: XMLElement, _ reading: inout HistoryUnpackState) {
         guard let operation = element["operation"], Self.stateChanging.contains(operation),
-            var entry = HistoryEntry(element)
+            var entry = HistoryEntry(element, matchesPacemaker: state.input.options.matchesPacemaker)
         else { return }
         let isBundled = state.isBundled(reading.resource)
         let recorded = entry.result
@@ -32,9 +38,8 @@ extension ClusterReader {
             maskProbeFailure(entry, &reading)
             return
         }
-        let ancestor =
-            state.resources[reading.resource].flags.contains(.unique)
-            ? reading.resource : state.resources[reading.resource].root
+        if applyFailureByHold(entry, &reading) { return }
+        let ancestor = state.placementUnit(of: reading.resource)
         switch entry.execution {
         case .pending:
             notePending(entry, reading)
@@ -74,7 +79,7 @@ extension ClusterReader {
         }
     }
 
-    private mutating func failureResponse(of entry: HistoryEntry, _ reading: HistoryUnpackState) -> FailureResponse {
+    mutating func failureResponse(of entry: HistoryEntry, _ reading: HistoryUnpackState) -> FailureResponse {
         let task = shared.task(named: entry.operation)
         return configuredResponse(reading.resource, task, entry.interval, on: reading.node)
     }
@@ -110,7 +115,9 @@ extension ClusterReader {
         entry.execution = entry.result == entry.expected ? .done : .error
         switch entry.result {
         case .ok:
-            if isProbe, entry.expected == .notRunning { entry.execution = .done }
+            // A probe that verifies a history may find an instance that has been demoted by hand.
+            let isDemoted = entry.expected == .runningPromoted && entry.hold != nil
+            if isProbe, entry.expected == .notRunning || isDemoted { entry.execution = .done }
         case .notRunning:
             if isProbe || entry.expected == entry.result || !placement[index].isManaged {
                 entry.execution = .done
@@ -142,7 +149,7 @@ extension ClusterReader {
 
     /// Blocks a resource whose stop failed on a node that cannot be fenced.
     private mutating func blockIfUnrecoverable(_ entry: HistoryEntry, _ reading: HistoryUnpackState) {
-        guard entry.operation == "stop", !canFence(reading.node) else { return }
+        guard entry.operation == "stop", entry.hold?.isInDoubt != true, !canFence(reading.node) else { return }
         placement[reading.resource].flags.remove(.managed)
         placement[reading.resource].flags.insert(.blocked)
     }
@@ -165,6 +172,7 @@ extension ClusterReader {
                 if let failure = reading.lastFailure, entry.key == failure["operation_key"] ?? failure.id {
                     clears = true
                 }
+                if reading.lacksAgent { clears = true }
                 if placement[index].currentRole < .started { setActive(index) }
             case "start", "migrate_from":
                 set(.started)
@@ -183,6 +191,7 @@ extension ClusterReader {
             }
         }
         guard clears else { return }
+        (reading.lacksAgent, reading.hasFailed) = (false, false)
         switch reading.response {
         case .stop, .ban, .standby, .fence: break
         case .block, .ignore, .demote, .restart, .restartContainer:
@@ -207,7 +216,7 @@ extension ClusterReader {
         _ entry: HistoryEntry, _ response: FailureResponse, _ reading: inout HistoryUnpackState
     ) {
         let index = reading.resource
-        reading.lastFailure = entry.element
+        (reading.lastFailure, reading.lacksAgent, reading.hasFailed) = (entry.element, false, true)
         let failRole = roleAfterFailure(index, entry.operation, response)
         if state.options.isSymmetric || entry.result != .notInstalled { recordFailure(entry, reading) }
         if reading.response < response { reading.response = response }
@@ -240,7 +249,7 @@ extension ClusterReader {
     }
 
     /// Bans a resource or its clone from the node on which it failed, or from all nodes after a fatal error.
-    private mutating func ban(_ banned: ResourceIndex, after reading: HistoryUnpackState, _ kind: ScoreCause.Failure) {
+    mutating func ban(_ banned: ResourceIndex, after reading: HistoryUnpackState, _ kind: ScoreCause.Failure) {
         let isFatal = kind == .fatalError
         addScore(banned, on: isFatal ? nil : reading.node, .minusInfinity, because: .failure(kind))
         shared.failureBans.append(FailureBan(resource: reading.resource, node: reading.node, coversAllNodes: isFatal))
@@ -279,10 +288,7 @@ extension ClusterReader {
     private mutating func maskProbeFailure(_ entry: HistoryEntry, _ reading: inout HistoryUnpackState) {
         applyResult(entry, entry.expected, &reading)
         recordFailure(entry, reading)
-        let banned =
-            state.resources[reading.resource].flags.contains(.unique)
-            ? reading.resource : state.resources[reading.resource].root
-        ban(banned, after: reading, .maskedProbe)
+        ban(state.placementUnit(of: reading.resource), after: reading, .maskedProbe)
     }
 
     // MARK: - Pending
@@ -297,7 +303,7 @@ extension ClusterReader {
         // The stop must stay in the graph, because starts wait for it (see `holdStartsForDeletions`).
         case "stop" where state.resources[index].isDeleted && !state.input.options.matchesPacemaker: setActive(index)
         case "promote": placement[index].currentRole = .promoted
-        case "migrate_to" where placement[reading.node].flags.contains(.unclean):
+        case "migrate_to" where placement[reading.node].flags.contains(.unclean) && entry.migration == nil:
             if let target = state.node(named: entry.element["migrate_target"]) {
                 requireStop(of: index, on: target)
             }

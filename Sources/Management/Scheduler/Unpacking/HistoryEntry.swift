@@ -20,10 +20,13 @@ struct HistoryEntry: Sendable {
     /// meaning that the resource is treated as stopped on the node. The value is based on the original result, even if
     /// `result` is changed later.
     let isMaskedProbeFailure: Bool
+    let hold: ResourceHold?
 
     /// Parses an `lrm_rsc_op` element. Returns `nil` if the operation was cancelled, or if a required attribute is
     /// missing or malformed.
-    init?(_ element: XMLElement) {
+    ///
+    /// - Parameter matchesPacemaker: Whether to ignore what only Lockstep records.
+    init?(_ element: XMLElement, matchesPacemaker: Bool) {
         guard let id = element.id, let operation = element["operation"] else { return nil }
         guard let statusText = element["op-status"], let statusNumber = TextValue.leadingInteger(statusText),
             let execution = ExecutionStatus(rawValue: Int32(clamping: statusNumber)), execution != .cancelled
@@ -38,8 +41,9 @@ struct HistoryEntry: Sendable {
         result = ResultCode(rawValue: Int32(clamping: exit))
         self.execution = execution
         expected = Self.expectedResult(of: element)
+        hold = matchesPacemaker ? nil : element.hold
         isMaskedProbeFailure =
-            operation == "monitor" && interval == 0
+            operation == "monitor" && interval == 0 && hold != .started && hold != .promoted
             && (result == .notInstalled || result == .invalidParameter || execution == .notInstalled)
     }
 
@@ -47,6 +51,9 @@ struct HistoryEntry: Sendable {
     static func expectedResult(of element: XMLElement) -> ResultCode? {
         element["transition-key"].flatMap { ResultCode(wantedBy: $0) }
     }
+
+    /// The identity of the live migration that the entry belongs to, if it has one.
+    var migration: String? { hold == nil ? nil : element[migrationAttribute] }
 
     var isProbe: Bool { operation == "monitor" && interval == 0 }
 
@@ -57,7 +64,7 @@ struct HistoryEntry: Sendable {
     /// Returns whether a history entry is a probe that failed with "not installed" or "invalid parameter". Such a
     /// failure is masked: the resource cannot be active on that node, so it is treated as stopped there.
     static func isMaskedProbeFailure(_ element: XMLElement) -> Bool {
-        guard isProbe(element) else { return false }
+        guard isProbe(element), element.hold != .started, element.hold != .promoted else { return false }
         let result = recordedResult(element)
         let status = Int32(clamping: TextValue.leadingInteger(element["op-status"]) ?? -2)
         return result == .notInstalled || result == .invalidParameter

@@ -3,8 +3,9 @@ import Basics
 import CIBReading
 import XMLTree
 
-// Unpacks the history of live migrations. The resource may be active on the source, the target or both, or the
-// migration may be partial.
+// Unpacks the history of live migrations that Pacemaker or release 1.0.0 has recorded, by comparing the times of their
+// entries as Pacemaker does. The resource may be active on the source, the target or both, or the migration may be
+// partial. Migrations that have an identity are read in IdentifiedMigrations.swift.
 
 extension ClusterReader {
     private func names(_ entry: HistoryEntry, source: NodeIndex?, target: NodeIndex?) -> (
@@ -57,26 +58,11 @@ extension ClusterReader {
         if migrateFrom != nil, let migrateTo, NodeName(node).matches(reference["migrate_source"]) {
             reference = migrateTo
         }
-        if migrateFrom == nil, NodeName(node).matches(reference["migrate_target"]) { reference = atEnd(of: reference) }
         if changedAfter(id, on: node, reference) { return true }
         guard let monitor = find(id, "monitor", on: node, other: nil, succeeded: .notRunning) else {
             return false
         }
         return compareHistory(monitor, reference) > 0
-    }
-
-    /// Returns a `migrate_to` entry with the time of its last second instead of its first.
-    ///
-    /// A migration continues while its source is cut off. If the target was stopped in that time, the resource may have
-    /// arrived there afterwards. Pacemaker fences such a source, so its entries are left as they are.
-    private func atEnd(of migration: XMLElement) -> XMLElement {
-        guard migration["crm-debug-origin"] == lockstepOrigin, !state.input.options.matchesPacemaker,
-            let start = HistoryEntry.time(migration, "last-rc-change"), start < 1 << 60,
-            let seconds = UInt32(migration["exec-time"] ?? "").map({ Int64($0 / 1000) }), seconds > 1
-        else { return migration }
-        var migration = migration
-        migration["last-rc-change"] = String(start + seconds - 1)
-        return migration
     }
 
     private func isOnline(_ node: NodeIndex?) -> Bool { node.map { placement[$0].flags.contains(.online) } ?? false }
@@ -96,11 +82,18 @@ extension ClusterReader {
     }
 
     mutating func readMigrateToSuccess(_ entry: HistoryEntry, _ reading: HistoryUnpackState) {
+        if entry.migration != nil { return readDeparture(entry, hasSucceeded: true, reading) }
         let index = reading.resource
         let id = state.resources[index].id
         guard let (source, target) = names(entry, source: reading.node, target: nil) else { return }
         let sourceIsNewer = changedAfter(id, on: source, entry.element)
         let migrateFrom = find(id, "migrate_from", on: target, other: source)
+        // A connection stays on its source until `migrate_from` takes it over.
+        if migrateFrom == nil, state.resources[index].flags.contains(.remoteConnection),
+            entry.element["crm-debug-origin"] == lockstepOrigin, !state.input.options.matchesPacemaker
+        {
+            return placement[index].currentRole = .started
+        }
         var exit = ResultCode.ok
         var status = ExecutionStatus.pending.rawValue
         if let migrateFrom {
@@ -140,6 +133,7 @@ extension ClusterReader {
     }
 
     mutating func readMigrateToFailure(_ entry: HistoryEntry, _ reading: HistoryUnpackState) {
+        if entry.migration != nil { return readDeparture(entry, hasSucceeded: false, reading) }
         let index = reading.resource
         let id = state.resources[index].id
         guard let (source, target) = names(entry, source: reading.node, target: nil) else { return }
@@ -158,8 +152,8 @@ extension ClusterReader {
     mutating func readMigrateFromFailure(_ entry: HistoryEntry, _ reading: HistoryUnpackState) {
         let index = reading.resource
         let id = state.resources[index].id
-        guard let (source, target) = names(entry, source: nil, target: reading.node) else { return }
-        _ = target
+        if entry.migration != nil { return placement[index].currentRole = .started }
+        guard let (source, _) = names(entry, source: nil, target: reading.node) else { return }
         placement[index].currentRole = .started
         let migrateTo = find(
             id, "migrate_to", on: source, other: state.nodes[reading.node].name, succeeded: .ok)

@@ -29,6 +29,7 @@ extension ClusterReader {
             }
             if !placement[node].flags.contains(.historyRead) { determineRemoteNodeStatus(node) }
         }
+        settleDoubts()
     }
 
     private mutating func readTicket(_ element: XMLElement) {

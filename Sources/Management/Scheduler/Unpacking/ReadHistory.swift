@@ -54,11 +54,15 @@ extension ClusterReader {
             && unrecoveredFailure(in: history)?["crm-debug-origin"] == lockstepOrigin
             && !state.input.options.matchesPacemaker
         for element in history { readOperation(element, &reading) }
+        noteDoubt(after: history, reading)
         keepRecurring(history, index, on: node)
+        let wasFailed = placement[index].flags.contains(.failed)
         finalizeState(index, on: node, reading.response)
-        if entry[UnverifiedHistory.attribute] == "true", state.resources[index].activeNodes.contains(node),
-            state.resources[index].pendingNode != node
-        {
+        if reading.lacksAgent, !reading.hasFailed, !wasFailed {
+            placement[index].flags.remove(.failed)
+            placement[index].flags.insert(.unmonitored)
+        }
+        if entry[UnverifiedHistory.attribute] == "true", state.resources[index].pendingNode != node {
             state.resources[index].unverifiedNodes.insert(node)
         }
         if let role = state.targetRole(of: index),
@@ -141,6 +145,7 @@ extension ClusterReader {
         var element = XMLElement(
             name: "primitive", attributes: entry.attributes, children: [], text: "", line: entry.line)
         element["id"] = id
+        element.children = state.deleted.operations(of: baseName(id)).map { [$0] } ?? []
         guard let index = addResource(element, parent: nil, mayShareID: true) else { return nil }
         if state.resources[index].flags.contains(.remoteConnection) {
             let remote = state.node(named: id) ?? addNode(id: id, name: id, kind: .remote, score: .zero)

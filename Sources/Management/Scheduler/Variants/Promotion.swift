@@ -27,6 +27,7 @@ extension Placer {
         for instance in children(of: clone) { setInstancePriority(instance, clone) }
         var promoted = promotedOnOfflineNodes(clone)
         if promoted > 0, promoted == state.cloneTraits(clone).promotedMaximum { forbidPromotion(clone) }
+        holdBackPromotions(clone)
         sortPromotable(clone)
         for instance in children(of: clone) { setInstanceRole(instance, &promoted) }
     }
@@ -52,6 +53,18 @@ extension Placer {
             guard let node = location(of: instance, .assigned) else { continue }
             placement[instance].promotionPriority = .minusInfinity
             shared.ledger?.recordPromotion(instance, node, .minusInfinity, .leftRunning)
+        }
+    }
+
+    /// Promotes no further instance while one may be running, in any role, where it cannot be stopped.
+    private mutating func holdBackPromotions(_ clone: ResourceIndex) {
+        guard
+            let doubt = state.doubts.first(where: { $0.obstacle != nil && state.resources[$0.resource].root == clone })
+        else { return }
+        for instance in children(of: clone) where role(of: instance, current: true) != .promoted {
+            guard let node = location(of: instance, .assigned) else { continue }
+            placement[instance].promotionPriority = .minusInfinity
+            shared.ledger?.recordPromotion(instance, node, .minusInfinity, .doubt(node: state.nodes[doubt.node].name))
         }
     }
 

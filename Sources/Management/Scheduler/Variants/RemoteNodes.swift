@@ -72,7 +72,7 @@ extension Planner {
 
     private func effectiveTask(_ action: ActionIndex) -> Task {
         let task = plan.actions[action].task
-        return task == .migrateTo || task == .migrateFrom ? .stop : task
+        return task == .migrateTo || task == .migrateFrom || task == .cleanupStop ? .stop : task
     }
 
     private mutating func orderRemoteAction(_ index: ActionIndex, _ node: NodeIndex, _ connection: ResourceIndex) {

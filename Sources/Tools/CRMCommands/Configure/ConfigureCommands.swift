@@ -279,9 +279,9 @@ func requireStopped(_ ids: [String], for what: String, _ session: Session) throw
         guard !active.isEmpty else { continue }
         guard !active.contains(where: { $0.any(\.isBlocked) }) else {
             throw CommandFailure(
-                .unsafe, "resource \"\(id)\" cannot be \(what): it failed to stop and may still be running",
+                .unsafe, "resource \"\(id)\" cannot be \(what): it is blocked, and may still be running",
                 advice:
-                    "To retry the stop, run: \(session.programName) resource cleanup \(id). To proceed anyway, use --force."
+                    "Fix the failure that the status shows, and run: \(session.programName) resource cleanup \(id). To proceed anyway, use --force."
             )
         }
         // An unmanaged resource is not affected.

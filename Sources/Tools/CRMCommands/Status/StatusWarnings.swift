@@ -46,6 +46,7 @@ package struct StatusWarnings {
         }
         lines += duplicateHostWarnings(activity, programName: programName)
         lines += fenceDeviceWarnings(present, session)
+        lines += heldBackWarnings(present.status)
         lines += retryWarnings(activity) + backoffWarnings(present.status, activity)
         lines += LinkCondition.warnings(activity, session)
         if let pause = pauseWarning(activity) { lines.append(pause) }
@@ -217,6 +218,33 @@ package struct StatusWarnings {
             "\(id) has failed on every node that can run it. The next attempt is in \(wait.components.seconds + 1) s. "
                 + "To try again now, run: \(programName) resource cleanup \(baseName(id))"
         } + others
+    }
+
+    /// Returns a warning for each of the first few resources that may be running where the cluster cannot stop them.
+    func heldBackWarnings(_ status: ClusterStatus) -> [String] {
+        let stopped = status.heldBack.compactMap { held -> String? in
+            let (id, node) = (baseName(held.name), held.node)
+            switch held.obstacle {
+            case .fencing, .blocked: return nil
+            case .maintenance:
+                return
+                    "\(held.name) was not found on \(node), but the cluster has not stopped it there. It will when the "
+                    + "maintenance ends, and does not start \(id) anywhere until then."
+            case .stopFailed(let reason):
+                return "\(held.name) is held back, because its agent cannot tell whether it runs on \(node)"
+                    + (reason.isEmpty ? "" : " (\(reason))")
+                    + (held.isHeld ? ". It has run there, so that node is fenced if it leaves" : "")
+                    + ". Correct its parameters or its software there, then run: \(programName) resource cleanup \(id)"
+            }
+        }
+        let blocked = status.failures.filter { failure in
+            failure.status == .notInstalled
+                && status.resources(named: failure.name.resource).contains(where: \.isBlocked)
+        }.map {
+            "\($0.name.resource) is blocked, because it may be running on \($0.node), where its agent cannot be run "
+                + "(\($0.exitReason ?? "")). Restore the agent, then run: \(programName) resource cleanup \(baseName($0.name.resource))"
+        }
+        return Array((blocked + stopped).uniqued.prefix(5))
     }
 
     /// Returns a warning for each delayed restart, unless the resource has moved to another node or is disabled.

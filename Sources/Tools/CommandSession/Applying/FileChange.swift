@@ -24,7 +24,6 @@ package struct FileChange {
     /// The predicted effects, or `nil` if nothing changes.
     package private(set) var impact: ChangeImpact?
     package private(set) var risks: [Risk] = []
-    private var orderedStop: OrderedStop?
 
     package var isChange: Bool { new.configuration != old.configuration }
 
@@ -65,14 +64,9 @@ package struct FileChange {
         risks += MissingSecret.all(in: new.configuration, insteadOf: old.configuration, session).map {
             Risk(phrase: $0.phrase, advice: $0.advice)
         }
-        orderedStop = try OrderedStop(before: impact, of: old, session)
-        if let stop = orderedStop, !stop.bystanders.isEmpty {
-            let (restarted, deleted) = (list(stop.bystanders, last: "and"), list(stop.resources, last: "and"))
-            risks.append(Risk(phrase: "restarts \(restarted), so that \(deleted) can stop in order", isDeletion: true))
-        }
     }
 
-    /// Makes the change in one step, after any `OrderedStop`. What others have changed since the CIB was read is kept.
+    /// Makes the change in one step. What others have changed since the CIB was read is kept.
     ///
     /// - Parameter committed: Called as soon as the change is made, before any `--wait`.
     /// - Throws: `.outdated` if another change contradicts this one.
@@ -83,11 +77,10 @@ package struct FileChange {
         (session.options.waits, session.impactDestination) = (false, .nowhere)
         defer { (session.options.waits, session.impactDestination) = (waits, destination) }
         for problem in problems { _ = session.console.isNew(problem.message) }
-        if let stop = orderedStop {
-            try stop.run(session) { stopped throws(CommandFailure) in try commitChange(from: stopped, to: new, session)
-            }
-        } else if isChange {
-            try commitChange(from: old, to: new, session)
+        if isChange {
+            var replay = draft
+            replay.replaysSavedState = true
+            try session.editor.commit(replay, checks: false)
         } else {
             try session.connection().acknowledgeRepeatedChange()
         }

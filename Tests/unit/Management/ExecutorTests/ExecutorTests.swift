@@ -196,7 +196,7 @@ func request(
         (.signaled(11), .error, .genericError),
         (.timedOut, .timedOut, .genericError),
         (.notStarted(.missing("/x")), .notInstalled, .notInstalled),
-        (.notStarted(.notExecutable("/x")), .error, .insufficientPrivileges),
+        (.notStarted(.notExecutable("/x")), .notInstalled, .notInstalled),
         (.notStarted(.refused("no memory")), .error, .genericError),
     ])
     func agentOutcomeMapsToExecutionStatusAndResultCode(

@@ -71,17 +71,4 @@ extension ExecutorHarness {
         bench.restart()
         #expect(bench.reported.isEmpty)
     }
-
-    @Test func monitorThatTimedOutDuringAPauseIsRepeatedOnce() throws {
-        var bench = ExecutorHarness()
-        let monitor = request("monitor", interval: 10_000)
-        bench.end(try bench.begin(monitor), 0)
-        for expected in [[], [ExecutionStatus.timedOut]] {
-            bench.send(.timerFired(.init(monitor.key)))
-            let run = try #require(bench.runs.first).id
-            bench.pass(.seconds(60))
-            bench.send(.agentFinished(run, AgentOutcome(.timedOut)))
-            #expect(bench.results.map(\.status) == expected)
-        }
-    }
 }

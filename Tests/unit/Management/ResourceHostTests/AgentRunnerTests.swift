@@ -175,7 +175,7 @@ private func ends(_ process: Int32) -> Bool {
         call.executables = [path]
         #expect(try outcome(of: call).ending == .notStarted(.notExecutable(path)))
         chmod(path, 0o755)
-        #expect(try outcome(of: call).ending == .notStarted(.refused("\(path): its interpreter is missing")))
+        #expect(try outcome(of: call).ending == .notStarted(.interpreterMissing(path)))
         call.executables = ["/tmp"]
         #expect(try outcome(of: call).ending == .notStarted(.notExecutable("/tmp")))
         call = shell("true")

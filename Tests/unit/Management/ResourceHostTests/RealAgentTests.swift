@@ -47,7 +47,7 @@ private final class Node {
             case .terminate(let id): executorRuns?.terminate(id)
             case .arm(let timer, let delay): loop.schedule(after: delay) { [unowned self] in send(.timerFired(timer)) }
             case .finished(let result): results.append(result)
-            case .cancel, .began, .cancelled, .abandoned, .operateDevice, .delegate, .note, .log: break
+            case .cancel, .began, .expects, .cancelled, .abandoned, .operateDevice, .delegate, .note, .log: break
             }
         }
     }

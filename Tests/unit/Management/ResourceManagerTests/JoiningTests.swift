@@ -99,7 +99,7 @@ import XMLTree
     @Test(arguments: Absence.allCases) func resourceWithoutMonitorThatHasDiedIsStarted(absence: Absence) throws {
         let cluster = try cluster()
         absence.happen(to: cluster) { cluster.lose("web", on: 1) }
-        #expect(changes(cluster) == ["n1 web start"])
+        #expect(changes(cluster) == ["n1 web stop", "n1 web start"])
     }
 
     @Test func serviceThatWasRestartedByHandWithTheNewParametersIsAdopted() throws {
@@ -111,7 +111,7 @@ import XMLTree
         #expect(changes(cluster).isEmpty)
     }
 
-    @Test func objectionToTheOldParametersDoesNotBanTheNode() throws {
+    @Test func objectionToTheOldParametersFencesNobodyAndEndsWithACleanup() throws {
         let cluster = try cluster(Self.service("web", state: "old"))
         cluster.setOption("maintenance-mode", "true")
         cluster.lose("web", on: 1)
@@ -119,10 +119,12 @@ import XMLTree
         replaceWeb(with: Self.service("web", state: "b"), in: cluster)
         cluster.refusal(of: .refresh(resource: "web", node: nil))
         cluster.setOption("maintenance-mode", "false")
-        #expect(changes(cluster) == ["n1 web start"])
+        #expect(cluster.operations.filter { !$0.hasSuffix("monitor") } == ["n1 web stop"])
+        cluster.refusal(of: .cleanup(resource: "web", node: nil))
+        #expect(cluster.states["n1 web"]?.contains("b") == true)
     }
 
-    @Test(arguments: [1, 6] as [Int32], [false, true]) func correctedTypoIsNeverUsedAgain(code: Int32, refreshes: Bool)
+    @Test(arguments: [1, 6] as [Int32], [false, true]) func correctedTypoFencesNobody(code: Int32, refreshes: Bool)
         throws
     {
         let cluster = try cluster()
@@ -135,16 +137,23 @@ import XMLTree
         cluster.setOption("maintenance-mode", "false")
         cluster.run(.seconds(5))
         #expect(!cluster.operations.contains { $0.contains("fences") })
-        #expect(!refreshes || cluster.nodes.contains { $0.active.contains("logs") })
+        // A general error does not tell whether something runs with the old parameters.
+        if code == 1 { cluster.refusal(of: .cleanup(resource: "logs", node: nil)) }
+        #expect(cluster.nodes.contains { $0.active.contains("logs") })
     }
 
-    @Test func deletedResourceThatHasBeenUninstalledIsNotStopped() throws {
+    @Test func deletedResourceThatHasBeenUninstalledFencesNobody() throws {
         let cluster = try cluster()
         Absence.crash.happen(to: cluster) {
             replaceWeb(with: Self.service("shop"), in: cluster)
             cluster.behavior = { _, resource, _ in resource == "web" ? (5, .zero) : nil }
         }
-        #expect(changes(cluster).map { $0.dropFirst(3) } == ["shop start"], "a failed stop would get the node fenced")
+        #expect(changes(cluster) == ["n1 web stop"])
+        cluster.refusal(of: .cleanup(resource: "web", node: nil))
+        #expect(changes(cluster).map { $0.dropFirst(3) } == ["web stop", "web stop", "shop start"])
+        cluster.operations = []
+        cluster.run(.seconds(60))
+        #expect(cluster.operations.isEmpty)
     }
 
     @Test func resourceThatIsDeletedBetweenARefreshAndItsProbeIsStopped() throws {
@@ -220,11 +229,7 @@ import XMLTree
         cluster.run(.seconds(1))
         absence.happen(to: cluster)
         cluster.run(.seconds(30))
-        // The target is stopped while the source is lost, which does not end the migration.
-        #expect(
-            changes(cluster).filter { $0 != "n3 web stop" } == [
-                "n1 web migrate_to", "n3 web migrate_from", "n1 web stop",
-            ])
+        #expect(changes(cluster) == ["n1 web migrate_to", "n3 web migrate_from", "n1 web stop"])
     }
 
     // MARK: - What the others have done meanwhile

@@ -41,6 +41,7 @@ enum MessageSamples {
             .findings(source: 1, [NodeFinding(subject: "web", kind: .unitEnabled, detail: "nginx.service")]),
             .runTask(NodeTask(.log, ["web"], input: "text"), node: NodeID(2), number: 7),
             .taskFinished(origin: NodeID(1), number: 7, isSuccess: true, text: "listening"),
+            .deletedResources(XMLElement("deleted_resources", children: [XMLElement("operations", ["id": "web"])])),
             .retriesPlanned([PlannedRetry(resource: "web", wait: .seconds(5))]),
             .reloadService(ServiceReload(resource: "web", node: NodeID(2), key: "7.1")),
             .serviceReloaded(key: "7.1", failure: "no"),

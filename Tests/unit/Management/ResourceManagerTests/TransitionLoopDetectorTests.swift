@@ -1,6 +1,7 @@
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Executor
 import Fencing
 import Testing

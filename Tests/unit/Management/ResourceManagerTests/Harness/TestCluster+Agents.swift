@@ -25,8 +25,18 @@ extension TestCluster {
             return
         }
         operations.append("\(name(number)) \(resource) \(operation)")
-        var (code, duration) = behavior(name(number), resource, operation) ?? ordinary(number, resource, operation)
         let place = "\(name(number)) \(resource)"
+        invocations["\(place) \(operation)"] = invocation
+        if missingAgents.contains(place) {
+            return schedule(.zero, number, .agentFinished(run, AgentOutcome(.notStarted(.notExecutable(resource)))))
+        }
+        var (code, duration) = behavior(name(number), resource, operation) ?? ordinary(number, resource, operation)
+        let target = invocation.environment.first { $0.name == "OCF_RESKEY_CRM_meta_migrate_target" }?.value
+        if movesGuests, operation == "migrate_to", let target, let index = Int(target.dropFirst()) {
+            nodes[number - 1].active.remove(resource)
+            nodes[index - 1].active.insert(resource)
+            states["\(target) \(resource)"] = states.removeValue(forKey: place)
+        }
         let state = invocation.environment.first { $0.name == "OCF_RESKEY_state" }?.value
         if let state, let refusal = refusedStates[state] { code = refusal }
         if let state, code == 0 {

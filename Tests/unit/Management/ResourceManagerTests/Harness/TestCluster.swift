@@ -58,6 +58,12 @@ final class TestCluster {
     var states: [String: Set<String>] = [:]
     /// The exit status of every operation that has one of these values for `state`.
     var refusedStates: [String: Int32] = [:]
+    /// The agents that cannot be launched, as `n1 web`.
+    var missingAgents: Set<String> = []
+    /// Whether a guest runs on its target as soon as a `migrate_to` begins, even one that fails.
+    var movesGuests = false
+    /// The last call of each operation, by `n1 web stop`.
+    var invocations: [String: AgentInvocation] = [:]
     /// What agents print on standard error in each operation.
     var agentsPrint = ""
     /// What agents say about themselves; `nil`: nothing.
@@ -85,6 +91,7 @@ final class TestCluster {
     /// What the next daemon finds in its journal.
     var interruptedActions: [InterruptedAction] = []
     var activeInJournal: [Int: [String: String]] = [:]
+    private var memories: [Int: [JournalNote.Memory: String]] = [:]
     /// How long a node's lock holders take to exit.
     var lockHolderDelay: [Int: Duration] = [:]
     /// Whether fence devices only take storage or network from a node, which then runs on.
@@ -169,6 +176,7 @@ final class TestCluster {
         settings.host = hosts[number]
         settings.executor.interruptedActions = interruptedActions
         settings.executor.inventory = Inventory(journal: Array(activeInJournal[number, default: [:]].values))
+        settings.memories = memories[number] ?? [:]
         settings.startsInStandby = startsInStandby
         settings.processors = processors[number] ?? 2
         replication(number, &settings.replication)
@@ -201,7 +209,7 @@ final class TestCluster {
         let index = number - 1
         nodes[index].manager = nil
         nodes[index].timers = []
-        if machine { (nodes[index].active, activeInJournal[number]) = ([], nil) }
+        if machine { (nodes[index].active, activeInJournal[number], memories[number]) = ([], nil, nil) }
         bus.removeAll { $0.sender.node == nodes[index].id }
         guard let position = members.firstIndex(where: { $0.node == nodes[index].id }) else { return }
         let member = members.remove(at: position)
@@ -423,6 +431,7 @@ final class TestCluster {
             schedule(.milliseconds(1), number, .documentStored(id))
         case .runAgent(let run, let invocation): runAgent(run, invocation, number)
         case .noteInJournal(.active(let resource, let item)): activeInJournal[number, default: [:]][resource] = item
+        case .noteInJournal(.remember(let memory, let text)): memories[number, default: [:]][memory] = text
         case .noteInJournal(.stopped(let resource)): activeInJournal[number]?[resource] = nil
         case .noteInJournal(.settled(let resource)): interruptedActions.removeAll { $0.action.resource == resource }
         case .terminateAgent(let run):

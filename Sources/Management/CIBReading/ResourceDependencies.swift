@@ -1,7 +1,6 @@
-import Agents
-import Basics
-import CIB
-import XMLTree
+internal import Agents
+internal import Basics
+package import XMLTree
 
 /// Divides the resources into independent sets. Two resources are in the same set if a group, clone, bundle,
 /// colocation, ordering, ticket or tag links them, directly or indirectly. The code calls such a set a component, as in
@@ -9,20 +8,23 @@ import XMLTree
 ///
 /// While an action of an earlier transition is still running, only the resources in the same set wait for it. All other
 /// resources are recovered immediately.
-struct ResourceDependencies: Sendable {
+package struct ResourceDependencies: Sendable {
     /// Each resource's index into `parents`, which is a union-find forest.
     private var componentOf: [String: Int] = [:]
     private var parents: [Int] = []
+    /// The resources that are defined. A tag or a constraint may name others.
+    private var defined: Set<String> = []
     /// The name prefix (such as `web-`) of each bundle's implicit container and IP address resources.
     private var bundlePrefixes: [(text: String, bundle: String)] = []
 
-    init() {}
+    package init() {}
 
     /// The configuration sections from which the dependencies between resources are read.
-    static let sections = ["resources", "tags", "constraints"]
+    package static let sections = ["resources", "tags", "constraints"]
 
-    init(configuration: XMLElement) {
+    package init(configuration: XMLElement) {
         for resource in configuration.child("resources")?.children ?? [] { addTree(resource, parent: nil) }
+        defined = Set(componentOf.keys)
         for tag in configuration.child("tags")?.children ?? [] {
             join(tag.children.compactMap(\.id) + [tag.id].compactMap { $0 })
         }
@@ -39,7 +41,7 @@ struct ResourceDependencies: Sendable {
     ///
     /// A clone instance (`web:0`) has the number of its primitive, and a container has the number of its bundle. An
     /// orphaned resource has a number of its own.
-    func component(of resource: String) -> Int {
+    package func component(of resource: String) -> Int {
         if let index = componentOf[resource] { return parents[index] }
         if let index = componentOf[baseName(resource)] { return parents[index] }
         if let prefix = bundlePrefixes.first(where: { resource.hasPrefix($0.text) }),
@@ -52,7 +54,10 @@ struct ResourceDependencies: Sendable {
     }
 
     /// Returns whether the resource is in the configuration.
-    func knows(_ resource: String) -> Bool { component(of: resource) >= 0 }
+    package func knows(_ resource: String) -> Bool {
+        defined.contains(resource) || defined.contains(baseName(resource))
+            || bundlePrefixes.contains { resource.hasPrefix($0.text) }
+    }
 
     private mutating func addTree(_ resource: XMLElement, parent: String?) {
         guard ["primitive", "group", "clone", "master", "bundle"].contains(resource.name), let id = resource.id else {

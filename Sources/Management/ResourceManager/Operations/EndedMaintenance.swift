@@ -1,0 +1,99 @@
+import Agents
+import Basics
+import CIB
+import CIBReading
+import Executor
+import XMLTree
+
+/// The histories that must be verified because a maintenance has ended. An administrator may have started, stopped or
+/// moved those resources by hand, so the end is treated like a join (see `UnverifiedHistory`).
+///
+/// Every member keeps this, so a new DC knows it too. A history leaves it when its node reports a probe or an action.
+struct EndedMaintenance: Sendable {
+    /// The primitives that are unmanaged on all nodes, by their own settings.
+    private(set) var unmanaged: Set<String> = []
+    /// The IDs of the `node_state` elements of the nodes in maintenance mode.
+    private var nodes: Set<String> = []
+    /// Whether the configuration mentions `is-managed` or maintenance at all. Evaluating inherited meta-attributes is
+    /// expensive, so it is skipped in the usual case.
+    private var isMentioned = false
+    /// The IDs of the `lrm_resource` elements to verify, by the ID of their `node_state`.
+    private var pending: [String: Set<String>] = [:]
+
+    /// Returns whether a resource has yet to be verified on any node.
+    func awaitsProbe(of resource: String) -> Bool { pending.values.contains { $0.contains(resource) } }
+
+    mutating func configurationChanged(in cluster: ClusterView) {
+        isMentioned = false
+        cluster.configuration.plain.configuration.forEachDescendant {
+            if let name = $0["name"], name == "is-managed" || name.hasPrefix("maintenance") { isMentioned = true }
+        }
+        let primitives = isMentioned ? cluster.reader.primitives() : []
+        let former = unmanaged
+        unmanaged = Set(primitives.filter { !$0.isManaged }.map(\.id))
+        if case let returned = former.subtracting(unmanaged), !returned.isEmpty {
+            verify(in: cluster) { _, id in returned.contains(baseName(id)) }
+        }
+        nodesMayHaveChanged(in: cluster)
+    }
+
+    /// Call this before a scheduler run too: a rule or a transient attribute can end a node's maintenance.
+    mutating func nodesMayHaveChanged(in cluster: ClusterView) {
+        let states = cluster.document.status.children("node_state")
+        let isTransient = states.contains {
+            cluster.document.transientAttribute("maintenance", of: NodeStateID($0.id ?? "")) != nil
+        }
+        let (former, reader) = (nodes, isMentioned || isTransient ? cluster.reader : nil)
+        nodes = Set(states.filter { reader?.isInMaintenance(node: $0["uname"] ?? "") == true }.compactMap(\.id))
+        let returned = former.subtracting(nodes)
+        if returned.isEmpty { return }
+        let moved = Set(states.filter { returned.contains($0.id ?? "") }.flatMap(resourcesThatMayBeActive))
+        verify(in: cluster) { node, id in returned.contains(node) || moved.contains(id) }
+    }
+
+    private mutating func verify(in cluster: ClusterView, where isConcerned: (_ node: String, _ id: String) -> Bool) {
+        guard cluster.options.probesAtStartup else { return }
+        for node in cluster.document.status.children("node_state").compactMap(\.id) {
+            for history in cluster.document.histories(of: NodeStateID(node))?.children ?? [] {
+                guard let id = history.id, isConcerned(node, id), let agent = AgentReference(of: history),
+                    agent.standard != .stonith, !agent.isConnection,
+                    // Release 1.0.0 would record the probe with the configured parameters, and so hide a change.
+                    cluster.protocolVersion >= 4 || !mayEndActive(sortedHistory(of: history))
+                else { continue }
+                pending[node, default: []].insert(id)
+            }
+        }
+    }
+
+    mutating func actionReported(_ report: ActionReport) {
+        guard !pending.isEmpty, report.key.interval == .zero, !report.isCancellation, report.key.operation != "notify",
+            report.status != .cancelled || report.code != .unknown
+        else { return }
+        pending[report.place.stateID]?.remove(report.key.resource)
+    }
+
+    /// Forgets the histories that the scheduler has not wanted to probe.
+    mutating func clusterIsIdle() { pending = [:] }
+
+    /// Marks the histories in the scheduler's copy of the CIB.
+    func annotate(_ snapshot: inout XMLElement) {
+        guard !pending.isEmpty else { return }
+        snapshot.withChild("status") { status in
+            for index in status.children.indices {
+                guard let ids = pending[status.children[index].id ?? ""], status.children[index].child("lrm") != nil
+                else { continue }
+                status.children[index].withChild("lrm") { $0.withChild("lrm_resources") { Self.mark(ids, in: &$0) } }
+            }
+        }
+    }
+
+    private static func mark(_ ids: Set<String>, in list: inout XMLElement) {
+        for index in list.children.indices where ids.contains(list.children[index].id ?? "") {
+            // The monitor of an unmanaged resource keeps running, and notices when it is stopped by hand.
+            let history = sortedHistory(of: list.children[index]).filter {
+                !$0.isRecurringOperation || recordedResult($0) != .notRunning
+            }
+            if mayBeVerified(history) { list.children[index][UnverifiedHistory.attribute] = "true" }
+        }
+    }
+}

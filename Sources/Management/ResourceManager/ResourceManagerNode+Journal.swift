@@ -1,0 +1,58 @@
+import Agents
+import Basics
+import CIB
+import CIBReading
+import Executor
+import XMLTree
+
+// Keeps what the next daemon needs apart from the inventory: this node's transient attributes, and the deleted resources.
+extension ResourceManagerNode {
+    /// Takes over what the previous daemon has left in the journal, if its resources may still be running.
+    mutating func inheritMemories() {
+        func element(_ memory: JournalNote.Memory) -> XMLElement? {
+            settings.memories[memory].flatMap { try? XMLElement(parsing: $0) }
+        }
+        guard !operations.resourcesThatMayRun.isEmpty else {
+            for memory in [JournalNote.Memory.attributes, .deletedResources] where settings.memories[memory] != nil {
+                emit(.noteInJournal(.remember(memory, "")))
+            }
+            return
+        }
+        if let deleted = element(.deletedResources) { configuration.deleted = DeletedResources(deleted) }
+        guard let inherited = element(.attributes).map(InheritedAttributes.init) else { return }
+        attributes.inherit(inherited, of: settings.node)
+        membership.joining.inherit(inherited.state(of: NamedNode(id: settings.node, name: settings.nodeName)))
+    }
+
+    /// Writes this node's transient attributes to the journal if they have changed, and the CIB has all of them.
+    mutating func rememberAttributes() {
+        guard let state = document.nodeState(of: settings.node), state["join"] == "member",
+            state[Joining.incarnationAttribute] ?? String(lifecycle.incarnation) == String(lifecycle.incarnation),
+            !membership.joining.owesReport, let changed = attributes.inheritanceIfChanged(state, of: settings.node)
+        else { return }
+        emit(.noteInJournal(.remember(.attributes, changed.element.compact())))
+    }
+
+    mutating func updateDeletedResources(_ change: (inout DeletedResources) -> Void) {
+        var changed = configuration.deleted
+        change(&changed)
+        guard changed != configuration.deleted else { return }
+        configuration.deleted = changed
+        emit(.noteInJournal(.remember(.deletedResources, changed.isEmpty ? "" : changed.element.compact())))
+    }
+
+    /// Tells the members what this node remembers. It may be the only one that has seen those definitions.
+    mutating func shareDeletedResources() {
+        if !configuration.deleted.isEmpty, cluster.protocolVersion >= 4 {
+            send(.deletedResources(configuration.deleted.element))
+        }
+    }
+
+    /// Forgets the deleted resources that no node is known to run. Call this only while the cluster is idle.
+    mutating func forgetStoppedResources() {
+        guard !configuration.deleted.isEmpty else { return }
+        let recorded = document.status.children.flatMap { $0.child("lrm")?.child("lrm_resources")?.children ?? [] }
+        let needed = Set((recorded.compactMap(\.id) + operations.resourcesThatMayRun).map(baseName))
+        updateDeletedResources { $0.forget { !needed.contains($0) } }
+    }
+}

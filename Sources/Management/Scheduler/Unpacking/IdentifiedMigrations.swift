@@ -1,0 +1,41 @@
+import Agents
+import Basics
+import CIBReading
+import XMLTree
+
+// Unpacks live migrations that have an identity (`migrationAttribute`).
+//
+// Invariant: both nodes hold the resource from the moment that `migrate_to` is requested, each until its own stop. The
+// history of each node is therefore safe by itself, and the two are compared only to avoid a restart.
+
+extension ClusterReader {
+    /// Applies the `migrate_to` of a migration that has ended on its source.
+    mutating func readDeparture(_ entry: HistoryEntry, hasSucceeded: Bool, _ reading: HistoryUnpackState) {
+        let (index, source) = (reading.resource, reading.node)
+        placement[index].currentRole = hasSucceeded ? .stopped : .started
+        func history(on node: NodeIndex) -> [XMLElement] {
+            recordedHistory(state.resources[index].id, on: state.nodes[node].name).map(sortedHistory(of:)) ?? []
+        }
+        guard lastAction(in: history(on: source))?.id == entry.id,
+            let target = state.node(named: entry.element["migrate_target"]), target != source
+        else { return }
+        let arrival = history(on: target)
+        guard let last = lastAction(in: arrival), last[migrationAttribute] == entry.migration else {
+            // The target was away when the migration began, or its history has been erased.
+            state.doubts.append(Doubt(resource: index, node: target, isHeld: true, isImplied: true))
+            return
+        }
+        let isAwaited =
+            last["operation"] == "migrate_from"
+            ? last.isPendingOperation
+            : last.hold == .unseen && HistoryEntry.isProbe(last) && recordedResult(last) == .notRunning
+        let areOnline = [source, target].allSatisfy {
+            placement[$0].flags.intersection([.online, .unclean]) == .online
+        }
+        guard hasSucceeded, isAwaited, areOnline else { return }
+        (placement[index].migrationSource, placement[index].migrationTarget) = (source, target)
+        placement[index].currentRole = .started
+        state.arriving.append(index)
+        addRunning(index, on: target, failed: false)
+    }
+}
