@@ -66,6 +66,7 @@ final class AgentDriver {
     private let secretsDisk: WorkQueue
     private let journal: ActionJournal?
     private let addresses: AddressGuard
+    private let mounts: MountGuard
     private let virtualAddresses: AddressCallQueue<AgentRun>
     private let containment: ResourceContainment
     private let loop: EventLoop
@@ -78,6 +79,7 @@ final class AgentDriver {
     private lazy var checks = URLCheckWorker<AgentRun>(loop: loop, log: log, completion: callbacks.finished)
     private var revealed: [AgentRun: RevealedValues] = [:]
     private var addressOperations: [AgentRun: AddressAgentCall] = [:]
+    private var mountOperations: [AgentRun: MountGuard.Call] = [:]
     /// The secrets that are already in use, but could not be written to disk and are waiting for a retry. The key is
     /// the secret's `description`.
     private var unwritten: [String: Secret] = [:]
@@ -93,6 +95,7 @@ final class AgentDriver {
         self.journal = journal
         secretsDisk = try WorkQueue(name: "secrets disk")
         self.addresses = addresses
+        mounts = MountGuard(journal: journal)
         virtualAddresses = try AddressCallQueue(
             loop: loop, addresses: addresses, warn: { log.warning($0) }, completion: callbacks.finished)
         containment = try ResourceContainment(
@@ -136,8 +139,11 @@ final class AgentDriver {
         revealed[run] = values
         let addressOperation = AddressAgentCall(invocation)
         addressOperations[run] = addressOperation
-        let prepare: AgentPreparation = { [secrets, addresses, ending] invocation in
+        let mountOperation = MountGuard.Call(invocation)
+        mountOperations[run] = mountOperation
+        let prepare: AgentPreparation = { [secrets, addresses, mounts, ending] invocation in
             if let addressOperation { addresses.willRun(addressOperation) }
+            if let mountOperation { mounts.willRun(mountOperation) }
             if let owner = invocation.secretsResource {
                 let missing = invocation.reveal { parameter in
                     let value = secrets.value(of: parameter, ofResource: owner)
@@ -161,6 +167,7 @@ final class AgentDriver {
             outcome = secrets.masking(outcome)
             if case .executor = run { outcome.output = secrets.masking(outcome.output) }
         }
+        if let call = mountOperations.removeValue(forKey: run) { outcome = mounts.check(outcome, of: call) }
         guard let operation = addressOperations.removeValue(forKey: run) else {
             return callbacks.finished(run, outcome)
         }
