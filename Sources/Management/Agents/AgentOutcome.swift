@@ -16,7 +16,7 @@ package struct AgentOutcome: Sendable, Equatable {
     }
 
     /// Why a program could not be started.
-    package enum StartFailure: Sendable, Equatable {
+    package enum StartFailure: Sendable, Equatable, CustomStringConvertible {
         /// The agent is not installed: none of its candidate paths exists. The value is the last path tried.
         case missing(String)
         /// The file exists but is not executable.
@@ -27,6 +27,16 @@ package struct AgentOutcome: Sendable, Equatable {
         case refused(String)
         /// This node does not have the secret for the named parameter.
         case secretMissing(String)
+
+        package var description: String {
+            switch self {
+            case .missing(let path): "\(path) does not exist"
+            case .notExecutable(let path): "\(path) is not executable"
+            case .interpreterMissing(let path): "\(path): its interpreter is missing"
+            case .refused(let reason): reason
+            case .secretMissing(let parameter): "the secret for parameter \(parameter) is missing"
+            }
+        }
     }
 
     package var ending: Ending

@@ -31,16 +31,12 @@ struct OutcomeTranslation {
             self.init(.timedOut, .genericError, "did not complete within \(Self.words(for: request.timeout))")
         case .terminated:
             self.init(.cancelled, .unknown)
-        case .notStarted(.missing(let path)):
-            self.init(.notInstalled, .notInstalled, "\(path) does not exist")
-        case .notStarted(.notExecutable(let path)):
-            self.init(.notInstalled, .notInstalled, "\(path) is not executable")
-        case .notStarted(.interpreterMissing(let path)):
-            self.init(.notInstalled, .notInstalled, "\(path): its interpreter is missing")
         case .notStarted(.refused(let reason)):
             self.init(.error, .genericError, reason)
         case .notStarted(.secretMissing(let parameter)):
             self.init(.done, .invalidParameter, "Unable to load CIB secrets (this node has no secret for \(parameter))")
+        case .notStarted(let failure):
+            self.init(.notInstalled, .notInstalled, failure.description)
         }
     }
 

@@ -9,11 +9,7 @@ extension AgentOutcome {
         case .signaled(let signal): return "the fence agent was killed by signal \(signal)"
         case .timedOut: return "the fence agent timed out"
         case .terminated: return "the fence agent was stopped"
-        case .notStarted(.missing(let path)): return "\(path) does not exist"
-        case .notStarted(.notExecutable(let path)): return "\(path) is not executable"
-        case .notStarted(.interpreterMissing(let path)): return "\(path): its interpreter is missing"
-        case .notStarted(.refused(let reason)): return reason
-        case .notStarted(.secretMissing(let parameter)): return "the secret for parameter \(parameter) is missing"
+        case .notStarted(let failure): return failure.description
         }
     }
 }

@@ -204,11 +204,7 @@ package final class ProcessSupervisor {
         case .signaled(let signal): return "killed by signal \(signal)\(detail)"
         case .timedOut: return "timed out after \(settings.interval.timeText)\(detail)"
         case .terminated: return "terminated before it finished"
-        case .notStarted(.missing(let path)): return "\(path) is missing"
-        case .notStarted(.interpreterMissing(let path)): return "\(path): its interpreter is missing"
-        case .notStarted(.notExecutable(let path)): return "\(path) cannot be executed"
-        case .notStarted(.refused(let reason)): return reason
-        case .notStarted(.secretMissing(let parameter)): return "the secret parameter \(parameter) is missing"
+        case .notStarted(let failure): return failure.description
         }
     }
 }

@@ -129,7 +129,7 @@ extension DecidingPhase {
         let count = failCount(of: index, on: node, includingLaunched: true).count
         guard count > .zero, resource.banAfterFailures <= count else { return nil }
         if count < .infinity, isSparedAsLastInstance(resource, on: node) { return nil }
-        return resource.flags.contains(.unique) ? index : state.resources[index].root
+        return state.placementUnit(of: index)
     }
 
     /// Whether `keep-last-instance` keeps a clone on a node. The instance there must be healthy again, or none must be.

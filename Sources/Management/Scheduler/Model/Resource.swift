@@ -76,6 +76,8 @@ struct Resource: Sendable {
     let id: String
     /// The `id` in the configuration.
     let configurationID: String
+    /// The name in the status. It has an instance number only in a globally unique clone.
+    var displayName: String { flags.contains(.unique) ? id : configurationID }
     /// The ID of the resource's `lrm_resource` entry in the status section if it differs from `id`, such as `web` for
     /// the anonymous clone instance `web:1`.
     var historyID: String?

@@ -79,7 +79,7 @@ extension StatusReader {
         let operations = entry.children.filter { $0.name == "lrm_rsc_op" }.mergeSorted(by: compareHistory)
         return ResourceHistory(
             recordedName: recordedName,
-            name: resource.flags.contains(.unique) ? resource.id : resource.configurationID,
+            name: resource.displayName,
             names: namesOfHistory(of: index),
             threshold: resource.banAfterFailures, failCount: failures.count, lastFailure: failures.lastFailure,
             operations: operations.compactMap(ResourceHistory.Operation.init))

@@ -43,8 +43,7 @@ struct StatusReader: DecidingPhase {
             summary: summary(), nodes: state.nodeOrder.map { node($0) }, resources: resources.map { resource($0) },
             failures: failures())
         status.heldBack = state.doubts.compactMap { doubt in
-            let resource = state.resources[doubt.resource]
-            let name = resource.flags.contains(.unique) ? resource.id : resource.configurationID
+            let name = state.resources[doubt.resource].displayName
             return doubt.obstacle.map {
                 HeldBackResource(name: name, node: state.nodes[doubt.node].name, isHeld: doubt.isHeld, obstacle: $0)
             }
@@ -167,7 +166,7 @@ struct StatusReader: DecidingPhase {
         let working = placement[index]
         let flags = resource.flags
         var condition = ResourceCondition(
-            id: resource.id, name: flags.contains(.unique) ? resource.id : resource.configurationID,
+            id: resource.id, name: resource.displayName,
             configuredID: resource.configurationID, kind: kind(of: index), definition: resource.element)
         condition.owners = owners(of: resource)
         condition.role = displayableRole(index)

@@ -52,10 +52,7 @@ extension PlanReader {
         return min(HistoryEntry.time(entry, "last-rc-change") ?? 0, 1 << 60) + Int64(duration / 1000)
     }
 
-    private func name(of index: ResourceIndex) -> String {
-        let resource = state.resources[index]
-        return resource.flags.contains(.unique) ? resource.id : resource.configurationID
-    }
+    private func name(of index: ResourceIndex) -> String { state.resources[index].displayName }
 
     /// Returns all instances of a primitive in an anonymous clone, and otherwise only the primitive itself.
     private func instances(like index: ResourceIndex) -> [ResourceIndex] {
