@@ -39,12 +39,13 @@ package final class MountGuard: Sendable {
 
     /// Call this just before the agent runs.
     package func willRun(_ call: Call) {
+        guard call.action != "stop", call.directory.hasPrefix("/") else { return }
         // Resolving the path of a mount whose server is gone would block, so that is done only while no mount is known.
         // One that an administrator has made again by hand has another ID.
         var ledger = state.withLock { $0.ledger }
-        let isKnown =
-            ledger.hasMount(of: call.resource) && !ledger.leftovers(of: call.resource, in: Self.table()).isEmpty
-        guard call.action == "start" || call.action == "monitor" && !isKnown, call.directory.hasPrefix("/") else {
+        if call.action == "monitor", ledger.hasMount(of: call.resource),
+            !ledger.leftovers(of: call.resource, in: Self.table()).isEmpty
+        {
             return
         }
         let directory = resolvedPath(call.directory)
