@@ -21,7 +21,7 @@ ALARM = "|".join([
     r"lockstep[a-z-]*\.service: Main process exited, code=[a-z]+, status=[0-9]+/(ILL|TRAP|ABRT|BUS|FPE|SEGV)"])
 LOGS = ("*.log", "*.journal", "*.journal~", "crash-*.txt")
 # The processes that a daemon starts from its own program, and that must end with it.
-HELPERS = ("lockstep-sched", "lockstep-exit", "lockstep-checks")
+HELPERS = ("lockstep-sched", "lockstep-checks")
 # The seconds that a helper gets to notice that its daemon is gone.
 PATIENCE = 20
 

@@ -60,7 +60,8 @@ inside crm configure primitive nap systemd:nap op monitor interval=1h 2>"$scratc
 grep -q 'systemctl disable nap' "$scratch/said" || fail "no word of a service that systemd starts, too: $(cat "$scratch/said")"
 inside systemctl disable --quiet nap
 wait_for 20 "the unit to start" inside systemctl is-active nap
-for unit in nap.service resource-agents-deps.target; do
+inside systemctl show -P After lockstep-resources.target | grep -qw nap.service || fail "at a shutdown nap.service does not wait"
+for unit in lockstep-resources.target resource-agents-deps.target; do
     inside systemctl show -P After lockstepd | grep -qw $unit || fail "at a shutdown $unit does not wait for lockstepd"
 done
 # systemd's signal triggers the monitor, long before its interval.

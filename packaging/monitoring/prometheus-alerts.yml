@@ -141,6 +141,12 @@ groups:
         annotations:
           summary: "{{ $labels.node }} cannot write the CIB to disk"
           description: "On that node, run `df /var/lib/lockstep`."
+      - alert: LockstepCrashed
+        expr: time() - max by (job, node, process, report) (lockstep_crash_last_timestamp_seconds) < 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "Lockstep's {{ $labels.process }} crashed on {{ $labels.node }}"
+          description: "See {{ $labels.report }} on that node. To collect a bug report, run `crm report --from 2h`."
       - alert: LockstepArchivingFailing
         expr: max by (job, resource, node) (lockstep_postgresql_archiving_failing) == 1
         for: 2m

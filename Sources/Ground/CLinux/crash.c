@@ -101,7 +101,7 @@ static void write_report(void) {
     struct pollfd output = {.fd = STDERR_FILENO, .events = POLLOUT};
     if (poll(&output, 1, 0) == 1) write_and_close(dup(STDERR_FILENO), false);
     write_and_close(open(log_path, O_WRONLY | O_APPEND), false);
-    // The peers cut this node's power as soon as they see that its ports are closed.
+    // The peers cut this node's power if the next daemon does not join in time.
     write_and_close(open(report_path, O_WRONLY | O_CREAT | O_TRUNC, 0600), true);
 }
 

@@ -119,6 +119,12 @@ package enum JournalNote: Sendable, Equatable {
     package enum Memory: String, Sendable, CaseIterable {
         case attributes, mounts
         case deletedResources = "deleted-resources"
+        /// The process ID of a daemon that has not exited in an orderly way.
+        case daemon
+        /// The times of the crashes that count towards a crash loop.
+        case crashes
+        /// The other nodes, while all of them are known to be down.
+        case downNodes = "down-nodes"
     }
 }
 

@@ -3,6 +3,8 @@ package struct Failure: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         case resourceFailed(String, operation: String)
         case nodeLost
+        /// The cluster daemon has crashed, and has been restarted.
+        case daemonCrashed
         case nodeFenced
         case fencingFailed
         /// An address has left the node, because its interface has no carrier.
@@ -37,7 +39,7 @@ package struct Failure: Sendable, Equatable {
         case .resourceFailed(let resource, _), .linkDown(let resource), .serviceDown(let resource),
             .archivingFailed(let resource):
             resource
-        case .nodeLost, .nodeFenced, .fencingFailed, .nodeReturned, .coldStart: nil
+        case .nodeLost, .daemonCrashed, .nodeFenced, .fencingFailed, .nodeReturned, .coldStart: nil
         }
     }
 
@@ -50,7 +52,7 @@ package struct Failure: Sendable, Equatable {
     var subject: String {
         switch kind {
         case .resourceFailed(let resource, _), .serviceDown(let resource): Self.subject(of: resource)
-        case .nodeLost, .nodeFenced, .fencingFailed, .nodeReturned: "node \(node)"
+        case .nodeLost, .daemonCrashed, .nodeFenced, .fencingFailed, .nodeReturned: "node \(node)"
         case .coldStart: "start"
         case .archivingFailed(let resource): "archive \(resource)"
         case .linkDown: "link \(node)"
@@ -65,6 +67,7 @@ package struct Failure: Sendable, Equatable {
         case .resourceFailed(let resource, let operation): "\(resource) failed to \(operation) on \(node)"
         case .archivingFailed(let resource): "\(resource) cannot archive its WAL on \(node)"
         case .nodeLost: "\(node) was lost"
+        case .daemonCrashed: "lockstepd crashed on \(node)"
         case .nodeFenced: "\(node) was fenced"
         case .fencingFailed: "\(node) could not be fenced"
         case .linkDown(let address): "\(node) lost the network link of \(address)"

@@ -162,6 +162,7 @@ extension Failure {
             switch kind {
             case .resourceFailed: "resource-failed"
             case .nodeLost: "node-lost"
+            case .daemonCrashed: "daemon-crashed"
             case .nodeFenced: "node-fenced"
             case .fencingFailed: "fencing-failed"
             case .linkDown: "link-down"

@@ -61,7 +61,7 @@ package struct Outage: Sendable, Equatable {
     /// When the outage began, in seconds since the epoch on the recording node's clock. For a node failure, this is when
     /// the node was last reachable.
     package var begin: Double
-    /// How the loss of the node was detected, as in "its daemon is not running"; `nil` if unknown or for other causes.
+    /// How the loss of the node was detected, as in "all links to it are down"; `nil` if unknown or for other causes.
     package var evidence: String?
     package var isFenceDevice = false
     package var certainty = Certainty.exact

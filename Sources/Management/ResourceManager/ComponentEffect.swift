@@ -22,6 +22,8 @@ enum ComponentEffect {
     case controller(Controller.Event)
     case fencer(Fencer.Event)
     case fencingConcluded(FencingOutcome)
+    /// Sends a client's request to fence a node.
+    case orderFencing(FencingRequest)
     case failureProved(Suspicion, FailureEvidence)
     case lateNodeIsOff(String)
     /// A member has answered again after more than the token timeout, just in time for the next ring.

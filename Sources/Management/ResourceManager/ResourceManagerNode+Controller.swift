@@ -45,7 +45,7 @@ extension ResourceManagerNode {
         case .compute(let id):
             if configuration.hasRules { evaluateRules() }
             var snapshot = configuration.running.snapshot(of: document)
-            quorum.annotate(&snapshot, options: configuration.options)
+            quorum.annotate(&snapshot, options: configuration.options, followsCrash: membership.crash.report != nil)
             HoldingRules(cluster).annotate(&snapshot)
             pacemaker.restrain(&snapshot)
             HistoryClocks(health.clockDifferences(in: cluster)).align(&snapshot)

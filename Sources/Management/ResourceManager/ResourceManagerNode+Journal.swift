@@ -7,21 +7,41 @@ import XMLTree
 
 // Keeps what the next daemon needs apart from the inventory: this node's transient attributes, and the deleted resources.
 extension ResourceManagerNode {
-    /// Takes over what the previous daemon has left in the journal, if its resources may still be running.
+    /// Takes over what the previous daemon has left in the journal, if it has crashed or its resources may still be running.
     mutating func inheritMemories() {
         func element(_ memory: JournalNote.Memory) -> XMLElement? {
             settings.memories[memory].flatMap { try? XMLElement(parsing: $0) }
         }
-        guard !operations.resourcesThatMayRun.isEmpty else {
+        membership.crash = CrashRecovery(settings)
+        let followsCrash = settings.crashReport != nil
+        guard followsCrash || !operations.resourcesThatMayRun.isEmpty else {
             for memory in [JournalNote.Memory.attributes, .deletedResources] where settings.memories[memory] != nil {
                 emit(.noteInJournal(.remember(memory, "")))
             }
             return
         }
         if let deleted = element(.deletedResources) { configuration.deleted = DeletedResources(deleted) }
-        guard let inherited = element(.attributes).map(InheritedAttributes.init) else { return }
+        guard
+            let inherited = element(.attributes).map({ InheritedAttributes($0, after: followsCrash ? .crash : .exit) })
+        else { return }
         attributes.inherit(inherited, of: settings.node)
         membership.joining.inherit(inherited.state(of: NamedNode(id: settings.node, name: settings.nodeName)))
+    }
+
+    /// Routes the steps of `CrashRecovery` that follow a membership change.
+    mutating func recoverFromCrash() {
+        perform(membership.crash.membershipSettled(in: cluster))
+        let down = membership.crash.downNodes(ring: quorum.view, in: cluster)
+        guard !down.isEmpty else { return }
+        report(.info, "continuing without \(down.map(\.name).joined(separator: ", ")), as before the crash")
+        for node in down {
+            fencing.recallAsDown(node.name)
+            membership.nodeWasFenced(node.id)
+        }
+        tellReplica(.othersAreDown(isOnlyCIB))
+        change(down.flatMap(NodeStates.departed), for: .verdict)
+        quorum.endInitialWait()
+        emit(.messaging(.cancelWaitForAll))
     }
 
     /// Writes this node's transient attributes to the journal if they have changed, and the CIB has all of them.

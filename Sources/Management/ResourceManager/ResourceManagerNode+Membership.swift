@@ -7,6 +7,7 @@ import XMLTree
 // Routes changes of membership and quorum, and the results of fencing. The order of the steps matters.
 extension ResourceManagerNode {
     mutating func viewChanged(_ view: GroupView?) {
+        perform(membership.crash.groupChanged(in: cluster))
         transitions.groupChanged()
         attributes.groupChanged()
         membership.joining.viewChanged(view, remotes: remotes.connected, in: cluster)
@@ -62,6 +63,8 @@ extension ResourceManagerNode {
         fencing.recallNotes(in: cluster)
         fencing.completeHoldings(in: cluster)
         for message in messages { perform(fencing.receive(message, in: cluster)) }
+        for request in fencing.takeOrders() { orderFencing(request) }
+        recoverFromCrash()
         perform(lifecycle.setShutdownAttribute(in: cluster))
         for (order, sender) in attributes.removeDeferredUpdates() { updateAttribute(order, from: sender) }
         if dc == settings.node { actAsDC() } else { perform(membership.follow(controller: dc)) }
@@ -137,7 +140,9 @@ extension ResourceManagerNode {
     package var fencingState: FencingState? {
         guard let view = quorum.view else { return nil }
         // The process group does not change with every ring: a node that shuts down leaves the group first.
-        let isCurrent = isSettled && membership.members.allSatisfy { view.members.contains($0.node) }
+        let isCurrent =
+            isSettled && !membership.restarts.isWaiting
+            && membership.members.allSatisfy { view.members.contains($0.node) }
         guard isCurrent || !view.isQuorate else { return nil }
         var state = FencingState(
             ring: view.ring, isQuorate: view.isQuorate, isFencingEnabled: configuration.options.isFencingEnabled,
@@ -153,6 +158,13 @@ extension ResourceManagerNode {
             }
         }
         return state
+    }
+
+    /// During a membership change, the request would name a daemon that may have crashed, and its successor would be spared.
+    /// DLM asks at that very moment, and needs the node fenced.
+    mutating func orderFencing(_ request: FencingRequest) {
+        guard isSettled, !membership.restarts.isWaiting else { return fencing.deferOrder(request) }
+        send(fencing.message(requesting: request, in: cluster))
     }
 
     mutating func tellFencer(_ event: Fencer.Event) {

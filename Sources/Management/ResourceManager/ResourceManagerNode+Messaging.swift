@@ -11,23 +11,44 @@ import Replication
 extension ResourceManagerNode {
     mutating func handle(_ event: MessagingEvent) {
         switch event {
-        case .groupChanged(let group):
-            guard group.group == .resourceManager else { return }
-            if lifecycle.phase == .departing, !group.members.contains(settings.member) { return exit(.shutDown) }
-            alerts.outages.groupChanged()
-            perform(channel.groupChanged(group, at: now))
+        case .groupChanged(let group): if group.group == .resourceManager { admit(event) }
+        case .messageDelivered(let message): if message.group == .resourceManager { admit(event) }
         case .quorumChanged(let view):
+            // What was held back belongs to earlier rings.
+            endRestartWait(in: view)
             quorum.ringChanged(view)
             updateQuorum()
-        case .messageDelivered(let message):
-            guard message.group == .resourceManager else { return }
-            quorum.messageDelivered()
-            perform(channel.receive(message.payload, from: message.sender, at: now))
         case .pacemakerNodesChanged(let nodes): perform(pacemaker.runs(on: nodes, in: cluster))
         case .packetsUnreadable(let node): health.packetsWereUnreadable(from: node, at: now)
         case .failureDetection(let event): perform(detection.handle(event, in: cluster))
         case .flowControlChanged:
             break  // The sender queues multicasts, and the message rate is too low to need back pressure.
+        }
+    }
+
+    /// Handles an event of the resource managers' group, unless `RestartWait` holds it back.
+    private mutating func admit(_ event: MessagingEvent) {
+        let wasWaiting = membership.restarts.isWaiting
+        guard membership.restarts.holds(event, members: channel.view?.members ?? []) else { return deliver(event) }
+        endRestartWait(in: quorum.view)
+        guard membership.restarts.isWaiting, !wasWaiting else { return }
+        // A member that is not waiting must not take this one for hung.
+        emit(.arm(.restartWait, after: min(settings.restartWait, settings.replication.memberTimeout / 2)))
+    }
+
+    /// - Parameter ring: As for `RestartWait.release`.
+    mutating func endRestartWait(in ring: QuorumView?) {
+        for event in membership.restarts.release(in: ring) where lifecycle.phase != .ended { deliver(event) }
+    }
+
+    private mutating func deliver(_ event: MessagingEvent) {
+        if case .messageDelivered(let message) = event {
+            quorum.messageDelivered()
+            perform(channel.receive(message.payload, from: message.sender, at: now))
+        } else if case .groupChanged(let group) = event {
+            if lifecycle.phase == .departing, !group.members.contains(settings.member) { return exit(.shutDown) }
+            alerts.outages.groupChanged()
+            perform(channel.groupChanged(group, at: now))
         }
     }
 
@@ -117,6 +138,7 @@ extension ResourceManagerNode {
             // The DC announces its activity only after it has recorded the nodes that joined.
             membership.endStartWait()
             membership.joining.controllerIsActive(in: cluster)
+            membership.crash.controllerIsActive(in: cluster)
             alerts.outages.controllerAnnounced(announcement.activity, in: cluster)
             if announcement.activity == .idle { change(alerts.outages.lastRanCorrections(in: cluster)) }
             configuration.clearStartState()

@@ -74,6 +74,7 @@ package struct ResourceManagerNode: Sendable {
             perform(fencing.updateLateNodes(ring: quorum.view?.members ?? [], in: cluster))
         }
         if quorum.view?.witness != nil { sendWitnessHints() }
+        if membership.members.count == 1, !isRequest { perform(membership.crash.noteDownNodes(in: cluster)) }
         if lifecycle.phase == .leaving { advanceShutdown() }
         if fencing.hasApplications, settings.watchdog != nil { awaitWatchdogsForLocks() }
         if alerts.outages.isDue, !isRequest { updateOutages() }
@@ -201,6 +202,7 @@ package struct ResourceManagerNode: Sendable {
             report(.info, "some configured nodes have not joined yet; continuing without them")
             actAsDC()
         case .recheck, .retry, .pause, .transitionDelay, .restartBackoff, .failureRetry: control(.timerFired(timer))
+        case .restartWait: endRestartWait(in: nil)
         case .joinReports: joinTimedOut()
         case .lateNodes: fencing.lateNodes.timerFired()
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
@@ -235,6 +237,7 @@ package struct ResourceManagerNode: Sendable {
                 change(operations, for: requester)
             case .controller(let event): control(event)
             case .fencer(let event): tellFencer(event)
+            case .orderFencing(let request): orderFencing(request)
             case .fencingConcluded(let outcome): fencingConcluded(outcome)
             case .failureProved(let suspicion, let evidence): perform(detection.proved(suspicion, by: evidence))
             case .networkReturned: fencing.lateNodes.networkReturned(at: now)

@@ -138,6 +138,9 @@ package struct MessagingDaemon: Sendable {
                 asked.append(.messaging(.failureProved(suspicion, evidence)))
             }
             for case .resourceCount(let count) in requests { asked.append(.messaging(.resourceCountChanged(count))) }
+            for case .cancelWaitForAll in requests {
+                asked.append(.messaging(.quorumChangeRequested(.cancelWaitForAll)))
+            }
             for case .witness(let hint) in requests {
                 witness.received(hint, node)
                 advanceWitness(at: now)

@@ -62,10 +62,6 @@ extension KronosnetProtocol {
             peers[index.peer].links[index.link].path.answered(size: Int(size), path, now: now)
             search(index, now: now, into: &effects)
             updateRoutes(index.peer, now: now, into: &effects)
-        case .exitNotice(let node, let lap):
-            guard let peer = places[node], peers[peer].replays.admitsExitNotice(lap: lap) else { return nil }
-            effects.append(.daemonExited(NodeID(UInt32(node))))
-            return nil
         case .relayed(let origin, let via, let destination):
             // The packet must come from the origin if this node is the relay, and otherwise from the relay.
             guard canRelay, let hop = places[via == settings.node ? origin : via],

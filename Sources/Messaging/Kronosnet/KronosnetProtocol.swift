@@ -67,8 +67,6 @@ package struct KronosnetProtocol {
         case linkChanged
         /// A packet has arrived from a node that was probed.
         case probeAnswered(NodeID)
-        /// A node's host has sent an exit notice for the current run of its daemon.
-        case daemonExited(NodeID)
         /// The node's old links, which are no longer configured, can be removed, because a new link has worked for long
         /// enough.
         case oldLinksUnneeded(NodeID)
@@ -89,7 +87,7 @@ package struct KronosnetProtocol {
     var sequence: UInt16 = 0
     /// This node's anti-replay counter. It is incremented whenever `sequence` wraps around (completes a "lap"), so that
     /// receivers can detect replayed packets; see ``ReplayFilter``. If `nil`, packets carry no such counter.
-    package private(set) var lap: UInt16?
+    private(set) var lap: UInt16?
     /// The payload size of a fragment, in bytes. It is a safe minimum until a link's MTU is known.
     package internal(set) var fragmentLength: Int
     var nextLossCheck: Instant
@@ -179,10 +177,6 @@ package struct KronosnetProtocol {
             lap: lap ?? 0)
         return Dispatch(links: links, detours: detours, header: header, fragmentLength: size)
     }
-
-    /// The unencrypted packet that tells the peers that this run of the daemon has exited. It changes with `lap`, and
-    /// is `nil` without one.
-    package var exitNotice: [UInt8]? { lap.map { Packet.exitNotice(node: settings.node, lap: $0).bytes() } }
 
     /// Counts sent data packets.
     package mutating func sent(packets: Int, bytes: Int, over index: LinkIndex) {

@@ -27,12 +27,6 @@ struct ReplayFilter {
 
     func admits(lap other: UInt16) -> Bool { lap.map { other &- $0 <= Self.lapsAhead } ?? true }
 
-    /// Returns whether an exit notice is about the run of the peer's daemon that last answered a ping. The notice is
-    /// prepared in advance, so its counter may also be a little behind.
-    func admitsExitNotice(lap other: UInt16) -> Bool {
-        lap.map { other &- $0 <= Self.lapsAhead || $0 &- other <= Self.lapsAhead } ?? false
-    }
-
     mutating func pinged(at now: Instant) {
         guard unansweredPings.last != now else { return }
         if unansweredPings.count == Self.pingLimit { unansweredPings.removeFirst() }

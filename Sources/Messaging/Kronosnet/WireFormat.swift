@@ -5,8 +5,8 @@ internal import Basics
 /// - Source: the packed structures in onwire.h of kronosnet 1.25. Node and sequence numbers are in network byte order.
 ///   Fields that the peer only echoes (a ping's timestamp and a probe's size) are in the sender's byte order.
 /// - Deviation: data packets and pongs carry the sender's lap (see ``ReplayFilter``) in bytes that libknet does not
-///   read. The exit notice is Lockstep's own packet type, which libknet ignores. Relayed packets, link reports and padded
-///   pings are sent only to peers whose pongs carry `arrivalMarker`; see docs/development/protocol.md.
+///   read. Relayed packets, link reports and padded pings are sent only to peers whose pongs carry `arrivalMarker`;
+///   see docs/development/protocol.md.
 package enum WireFormat {
     static let version: UInt8 = 1
     /// The length of the header that starts every packet: version, type, node and two unused bytes.
@@ -15,7 +15,6 @@ package enum WireFormat {
     package static let dataHeaderLength = 14
     package static let pingLength = 26
     static let probeHeaderLength = 9
-    static let exitNoticeLength = 9
     /// The length of the header that precedes a relayed packet. Together with a data header, it fits in `longestHeader`,
     /// so relaying does not change the fragment size.
     static let relayHeaderLength = 11
@@ -47,7 +46,6 @@ package enum WireFormat {
         case pong = 0x82
         case pathProbe = 0x83
         case pathReply = 0x84
-        case exitNotice = 0xCC
         case relayed = 0xCD
     }
 }
@@ -97,8 +95,6 @@ enum Packet: Equatable {
     /// A path MTU probe, which the receiver acknowledges with `pathReply`.
     case pathProbe(node: UInt16, link: UInt8, size: UInt16)
     case pathReply(node: UInt16, link: UInt8, size: UInt16)
-    /// The daemon that had this anti-replay counter (see ``ReplayFilter``) has exited.
-    case exitNotice(node: UInt16, lap: UInt16)
     /// A data packet, ping or pong from `origin` to `destination`, which follows the first
     /// ``WireFormat/relayHeaderLength`` bytes. Only `via` forwards it, and only directly, so it cannot loop.
     case relayed(origin: UInt16, via: UInt16, destination: UInt16)
@@ -156,9 +152,6 @@ enum Packet: Equatable {
                 kind == .pathProbe
                 ? .pathProbe(node: node, link: bytes[6], size: size)
                 : .pathReply(node: node, link: bytes[6], size: size)
-        case .exitNotice:
-            guard bytes.count >= WireFormat.exitNoticeLength else { throw .tooShort }
-            self = .exitNotice(node: node, lap: UInt16(bytes[7]) << 8 | UInt16(bytes[8]))
         case .relayed:
             guard bytes.count > WireFormat.relayHeaderLength else { throw .tooShort }
             self = .relayed(
@@ -189,12 +182,8 @@ enum Packet: Equatable {
             return Self.bytes(node, link, size, .pathProbe, length: max(length, WireFormat.probeHeaderLength))
         case .pathReply(let node, let link, let size):
             return Self.bytes(node, link, size, .pathReply, length: WireFormat.probeHeaderLength)
-        case .exitNotice(let node, let lap):
-            // Byte 6 stays zero, because libknet reads it as a link number before it looks at the type.
-            var bytes = Self.start(.exitNotice, node, length: WireFormat.exitNoticeLength)
-            (bytes[7], bytes[8]) = (UInt8(lap >> 8), UInt8(lap & 0xFF))
-            return bytes
         case .relayed(let origin, let via, let destination):
+            // Byte 6 stays zero, because libknet reads it as a link number before it looks at the type.
             var bytes = Self.start(.relayed, origin, length: WireFormat.relayHeaderLength)
             bytes.withUnsafeMutableBytes {
                 $0.storeBytes(of: via.bigEndian, toByteOffset: 7, as: UInt16.self)

@@ -14,8 +14,6 @@ extension MessagingNode {
         case connectivityChanged(Connectivity)
         /// The number of resources that would have to move if this node left has changed.
         case resourceCountChanged(Int)
-        /// A node's daemon is not running, according to an exit notice from its host.
-        case daemonMissing(NodeID)
         /// A node has answered a `probe`.
         case probeAnswered(NodeID)
         /// There is evidence that a suspected node is down.

@@ -124,7 +124,6 @@ package struct MessagingNode: Sendable {
         case .resourceCountChanged(let count):
             resourceCount = count
             effects.append(.describeNode(isQuorate: announcedQuorum?.isQuorate == true, resourceCount: resourceCount))
-        case .daemonMissing(let node): ring.begin(.daemonMissing(node), at: now, into: &pending)
         case .probeAnswered(let node): ring.begin(.probeAnswered(node), at: now, into: &pending)
         case .failureProved(let suspicion, let proof):
             ring.begin(.failureProved(suspicion, proof), at: now, into: &pending)

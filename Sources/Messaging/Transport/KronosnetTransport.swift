@@ -28,8 +28,6 @@ package final class KronosnetTransport: PacketTransport {
     /// dropped.
     private var listedAddresses: Set<Endpoint> = []
     private var complaints = LogRateLimiter()
-    /// The anti-replay counter in the last exit notice; `nil` if the links or the key have changed since.
-    private var exitNoticeLap: UInt16?
     private let fragments = FragmentBuffer()
     private let arrivals = ReceiveBuffers()
     private let opened = UnsafeMutableRawBufferPointer.allocate(byteCount: 65536, alignment: 64)
@@ -100,17 +98,6 @@ package final class KronosnetTransport: PacketTransport {
             }
         }
         listedAddresses = Set(settings.peers.flatMap(\.links).map(\.remote.endpoint.host))
-        exitNoticeLap = nil
-    }
-
-    /// Prepares a new exit notice if the last one is out of date.
-    private func renewExitNotice() {
-        guard exitNoticeLap != engine.lap, let packet = engine.exitNotice,
-            let sealed = fragments.seal(packet, by: keyring.active)
-        else { return }
-        exitNoticeLap = engine.lap
-        let links = routes.joined().map { ExitNotice.Route(local: $0.socket.local, remote: $0.remote) }
-        receiver.pass(.exitNoticeChanged(ExitNotice(packet: Array(sealed), routes: links)))
     }
 
     // MARK: Sending
@@ -121,7 +108,6 @@ package final class KronosnetTransport: PacketTransport {
 
     private func send(_ packet: [UInt8], to node: NodeID?, _ urgency: KronosnetProtocol.Urgency) {
         guard packet.count >= PacketTarget.end, packet.count <= TransportSettings.packetLimit else { return }
-        renewExitNotice()
         let now = Instant.now()
         if let dispatch = engine.dispatch(of: packet.count, to: node, urgency: urgency, now: now, into: &effects) {
             var failures: [(KronosnetProtocol.LinkIndex, DatagramSocket.Outcome)] = []
@@ -290,7 +276,6 @@ package final class KronosnetTransport: PacketTransport {
             receiver.pass(.reachabilityChanged(node, isReachable: isReachable))
         case .linkChanged: receiver.pass(.linkChanged)
         case .probeAnswered(let node): receiver.pass(.probeAnswered(node))
-        case .daemonExited(let node): receiver.pass(.daemonMissing(node))
         case .oldLinksUnneeded(let node): removeOldLinks(to: node)
         case .mtuChanged(let bytes): receiver.pass(.mtuChanged(bytes))
         case .matrixChanged(let matrix): receiver.pass(.matrixChanged(matrix))
@@ -324,7 +309,6 @@ package final class KronosnetTransport: PacketTransport {
         }
         receiver.pass(.packetsPaused)
         guard receiver.isOpen else { return }
-        renewExitNotice()
         engine.advance(now: .now(), into: &effects)
         perform()
         scheduleWakeUp()
@@ -439,7 +423,6 @@ extension KronosnetTransport {
 
     package func changeKeys(phase: UInt32) throws(TransportFailure) {
         keyring.change(phase: phase)
-        exitNoticeLap = nil
         engine.changeCryptoOverhead(keyring.cryptoOverhead, now: .now(), into: &effects)
         perform()
         scheduleWakeUp()

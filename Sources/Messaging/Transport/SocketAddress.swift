@@ -81,7 +81,7 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
     package func checkIsLocal() throws(TransportFailure) { try check(withAnyPort.bytes) }
 
     /// The same address with port 0, for which the kernel chooses a free port.
-    var withAnyPort: SocketAddress {
+    private var withAnyPort: SocketAddress {
         SocketAddress(bytes: Array(bytes.prefix(2)) + [0, 0] + bytes.dropFirst(4), description: description)
     }
 

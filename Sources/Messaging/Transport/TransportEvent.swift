@@ -11,10 +11,6 @@ package enum TransportEvent: Sendable, Equatable {
     /// A link came up or went down. If that changed a node's reachability, `reachabilityChanged` precedes this event.
     /// With libknet, this event occurs only when a node's first link comes up or its last link goes down.
     case linkChanged
-    /// A node's daemon is not running, according to the ``ExitNotice`` that its host has sent.
-    case daemonMissing(NodeID)
-    /// This is the notice to send if this node's daemon exits. It replaces any earlier one.
-    case exitNoticeChanged(ExitNotice)
     /// A packet has arrived from a node that was probed.
     case probeAnswered(NodeID)
     /// Packets from this node cannot be decrypted, because it uses a different key or different crypto settings. This

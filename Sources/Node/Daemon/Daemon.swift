@@ -25,7 +25,6 @@ package enum Daemon {
                 lockstep_report_crashes("The scheduler of lockstepd \(lockstepVersion)", options.worker.crashReport)
                 lockstep_log_crashes_to(options.worker.log)
                 return WorkerProgram.run(inputDirectory: options.worker.inputDirectory)
-            case .exitNotifier: ExitNotifier.run()
             case .checkWorker: return URLCheckProgram.run()
             case .check: try check(options)
             case .run: return try run(options)

@@ -67,6 +67,7 @@ final class Node {
     private let options: DaemonOptions
     let log: Log
     let host: HostIdentity
+    private let journal: ActionJournal
     let loop: EventLoop
     /// The queue that reads and writes corosync.conf and the cluster key. The main thread must not block on the disk,
     /// because it serves the systemd watchdog and resets a fenced node.
@@ -84,6 +85,8 @@ final class Node {
     /// Settings that clients have changed since the configuration was last read.
     private var runtimeOverrides = RuntimeOverrides()
     private var failure: DaemonFailure?
+    /// `nil` without a resource manager.
+    private var crashes: CrashRecord?
     private var hangDetector: HangDetector?
     private var isEnding = false
     private(set) var isShutdownRequested = false
@@ -94,6 +97,7 @@ final class Node {
         self.options = options
         self.log = log
         host = .local(linkAddress: settings.transport?.ownAddresses.min { $0.key < $1.key }?.value.host)
+        journal = ActionJournal(directory: settings.directory.runningActions, boot: host.boot)
         do {
             loop = try EventLoop()
             configurationDisk = try WorkQueue(name: "config disk")
@@ -106,6 +110,7 @@ final class Node {
     func run() throws(DaemonFailure) {
         log.notice("lockstepd \(lockstepVersion) starting as node \(settings.local.name) (id \(settings.local.id))")
         for warning in settings.warnings { log.warning(warning) }
+        defer { crashes?.close() }
         do {
             try loop.watchSignals(Self.signals) { [unowned self] in take(signal: $0.number) }
             try start()
@@ -156,6 +161,9 @@ final class Node {
             messaging.start()
             return messaging
         }
+        let crashes = try CrashRecord(journal: journal, report: settings.directory.daemonCrashReport, now: .now())
+        self.crashes = crashes
+        configurationDisk.submit { crashes.supplyMissingReport() }
         let loopWorker = try LoopWorker<ManagerDriver.Message>()
         let manager = loopWorker.mailbox
         let messaging =
@@ -196,8 +204,7 @@ final class Node {
             manager: manager)
         threads += remotes.threads
         let remoteConnections = remotes.mailbox
-        let journal = ActionJournal(directory: settings.directory.runningActions, boot: host.boot)
-        let managerSettings = managerSettings(inheriting: journal, isNewCluster: loaded.lineage == .none)
+        let managerSettings = managerSettings(isNewCluster: loaded.lineage == .none)
         let programThread = try PacemakerThread(settings, agents: managerSettings, log: log, manager: manager)
         threads.append(programThread.thread)
         let programs = programThread.mailbox
@@ -209,7 +216,7 @@ final class Node {
         threads.append(watcher.thread)
         watcher.mailbox.post(.linksConfigured(settings.linkAddresses))
         let (agents, stopAgents) = try startAgents(
-            journal, ledger,
+            ledger,
             AgentDriver.Callbacks(
                 finished: { manager.post(.agentFinished($0, $1)) }, secretsRead: { manager.post(.secretsRead($0)) },
                 respond: respond,
@@ -219,7 +226,8 @@ final class Node {
             ManagerDriver.Callbacks(
                 send: { messaging.send($0) },
                 store: { disk.post(CIBWriteRequest(id: $0, document: $1, lineage: $2)) },
-                agents: agents, watcher: watcher.mailbox, remoteConnection: { remoteConnections.post($0) },
+                agents: agents, remember: { [journal] in journal.note(.remember($0, $1)) }, watcher: watcher.mailbox,
+                remoteConnection: { remoteConnections.post($0) },
                 respond: respond,
                 publish: {
                     server.publish($0)
@@ -275,7 +283,7 @@ final class Node {
     /// Starts the agent thread. Returns its mailbox, and a `stop` closure that any thread can call to stop all running
     /// and queued agents.
     private func startAgents(
-        _ journal: ActionJournal, _ ledger: ProcessLedger, _ callbacks: AgentDriver.Callbacks
+        _ ledger: ProcessLedger, _ callbacks: AgentDriver.Callbacks
     ) throws -> (Mailbox<AgentDriver.Message>, stop: @Sendable () -> Void) {
         let loopWorker = try LoopWorker<AgentDriver.Message>()
         let mailbox = loopWorker.mailbox
@@ -384,6 +392,7 @@ final class Node {
     }
 
     private func abandon(_ reason: String) -> Never {
+        crashes?.close()
         log.error("exiting immediately: \(reason)")
         log.close()
         _exit(DaemonFailure.Status.failure.rawValue)
@@ -425,7 +434,7 @@ extension Node {
     /// the previous daemon has left behind.
     ///
     /// - Parameter isNewCluster: Whether this host has never run with the stored CIB, if there is one.
-    private func managerSettings(inheriting journal: ActionJournal, isNewCluster: Bool) -> ManagerSettings {
+    private func managerSettings(isNewCluster: Bool) -> ManagerSettings {
         let (cluster, name, root) = (settings.cluster, settings.local.name, settings.directory.root)
         let directories = AgentSearchPaths.directories(cluster.lockstep)
         let hasTools = AgentToolDirectory.make(settings.directory.agentTools)
@@ -450,6 +459,9 @@ extension Node {
             lastSchedule: SchedulerInputArchive(directory: settings.directory.schedulerInputs).lastNumber ?? 0)
         managerSettings.watchdog = settings.watchdogLimits
         managerSettings.host = host
+        managerSettings.crashReport = crashes?.reportOfPredecessor
+        managerSettings.restartWait =
+            cluster.effectiveToken + cluster.totem.effectiveConsensus(nodeCount: cluster.nodes.count)
         let interrupted = journal.endInterruptedActions()
         for action in interrupted.map(\.action) {
             log.warning(
@@ -460,7 +472,7 @@ extension Node {
         managerSettings.executor.interruptedActions = interrupted
         managerSettings.executor.inventory = Inventory(journal: journal.inventory(), isOfFormerCluster: isNewCluster)
         if isNewCluster { managerSettings.executor.inventory.releases.forEach(journal.note) }
-        for memory in [JournalNote.Memory.attributes, .deletedResources] {
+        for memory in [JournalNote.Memory.attributes, .deletedResources, .downNodes] {
             if isNewCluster { journal.note(.remember(memory, "")) }
             managerSettings.memories[memory] = journal.memory(memory)
         }

@@ -101,7 +101,7 @@ func write(_ bytes: [UInt8], to path: String) throws(DemoFailure) {
 }
 
 /// Removes a directory with everything below it, without following symbolic links.
-private func removeTree(_ path: String) {
+func removeTree(_ path: String) {
     guard unlink(path) != 0 else { return }
     for name in Directory.names(in: path, followingLink: false) { removeTree("\(path)/\(name)") }
     rmdir(path)

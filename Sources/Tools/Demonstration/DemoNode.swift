@@ -45,12 +45,9 @@ struct DemoNode: Sendable {
     /// Causes a failure of the node or of the resource `web` on it, and returns when it began.
     func inject(_ failure: DemoFault) -> Instant {
         let service = NodeProcesses.running(root: root, resource: "web")
-        // A crash of the daemon does not affect the process that reports it.
-        let daemons = NodeProcesses.running(root: root).filter { pid in
-            !service.contains(pid) && (try? File.readText("/proc/\(pid)/comm")) != "lockstep-exit\n"
-        }
+        let daemons = NodeProcesses.running(root: root).filter { !service.contains($0) }
         let begin = MonotonicClock.now()
-        // A stopped daemon has not exited, so the node sends nothing at all, not even an exit notice.
+        // A stopped daemon has not exited, so the node sends nothing at all.
         if failure != .processCrash {
             for pid in daemons { Glibc.kill(pid, failure == .powerLoss ? SIGSTOP : SIGKILL) }
         }
@@ -87,13 +84,13 @@ enum DemoFault: String {
     var explanation: String {
         switch self {
         case .processCrash: "SIGKILL to the web server on n1"
-        case .daemonCrash: "SIGKILL to the cluster daemon on n1; its host still answers"
+        case .daemonCrash: "SIGKILL to the cluster daemon on n1, which is then restarted"
         case .powerLoss: "n1 goes silent, and its fence device reports \"off\""
         }
     }
 
     /// The node on which the service runs after recovery.
-    var survivor: String { self == .processCrash ? "n1" : "n2" }
+    var survivor: String { self == .powerLoss ? "n2" : "n1" }
 }
 
 /// The paths of `lockstep` and `lockstepd`, found relative to the running executable.

@@ -5,7 +5,7 @@ internal import Glibc
 internal import Linux
 internal import ToolSupport
 
-/// The scenario of `lockstep demo`: start two nodes, and watch the service recover from a process crash, a daemon
+/// The scenario of `lockstep demo`: start two nodes, and watch the service get through a process crash, a daemon
 /// crash and a power loss.
 ///
 /// Only the power loss is simulated. There are two daemons connected by encrypted knet, an agent that serves HTTP, and a fence
@@ -45,15 +45,15 @@ struct Demonstration {
 
     private func perform() throws(DemoFailure) {
         try startPair()
-        var results = [try recover(from: .processCrash), try recover(from: .daemonCrash)]
-        try bringNodeBack()
-        try moveServiceBack()
+        var results = [try recover(from: .processCrash), try surviveDaemonCrash()]
         try awaitDeviceVerification()
         results.append(try recover(from: .powerLoss))
+        try bringNodeBack()
+        try moveServiceBack()
         try stopPair()
         output.title("Time from the failure until the service responded again")
         for line in results { output.detail(line) }
-        output.detail("A real fence device takes seconds, which add to the last two.")
+        output.detail("A real fence device takes seconds, which add to the last one.")
     }
 
     // MARK: - Stages
@@ -87,21 +87,12 @@ struct Demonstration {
 
     /// Causes a failure and prints the timeline of the recovery. Returns a line for the summary.
     private func recover(from fault: DemoFault) throws(DemoFailure) -> String {
-        try succeed(second, ["crm_resource", "--wait"])
-        output.title("A \(fault.rawValue): \(fault.explanation)")
-        var events: EventStream
-        do { events = try second.client.events() } catch {
-            throw DemoFailure("cannot subscribe to events on n2: \(error)")
-        }
+        var events = try announce(fault)
         let death = first.inject(fault)
-        let elapsed = Double((MonotonicClock.now() - death).nanoseconds) / 1e9
-        var timeline = FailoverTimeline(fault.rawValue, at: MonotonicClock.wallSeconds() - elapsed)
+        var timeline = timeline(of: fault, since: death)
         var answer: ServiceResponse
         repeat {
-            if Interruption.happened { throw DemoFailure("interrupted") }
-            guard MonotonicClock.now() - death < .seconds(60) else {
-                throw DemoFailure("timed out after 60 s waiting for the service to respond from \(fault.survivor)")
-            }
+            try requireProgress(since: death, "the service to respond from \(fault.survivor)")
             timeline.collect(from: &events)
             answer = probe.ask()
         } while answer.body?.contains("Served by \(fault.survivor)") != true
@@ -112,6 +103,54 @@ struct Demonstration {
         output.done("the service responds from \(fault.survivor) after \(outage)")
         let fencing = timeline.fencingTime.map { "including \(inSeconds($0)) for the fence agent" }
         return "\(fault.rawValue.leftPadded(to: 13, with: " "))  \(outage), \(fencing ?? "without fencing")"
+    }
+
+    /// Kills n1's daemon, restarts it as systemd would, and sends requests until it monitors the service again.
+    private func surviveDaemonCrash() throws(DemoFailure) -> String {
+        let fault = DemoFault.daemonCrash
+        var events = try announce(fault)
+        let death = first.inject(fault)
+        var timeline = timeline(of: fault, since: death)
+        var (requests, isRestarted) = (0, false)
+        while !timeline.isMonitoredAgain {
+            try requireProgress(since: death, "n1 to monitor the service again")
+            guard probe.ask().body?.contains("Served by n1") == true else {
+                throw DemoFailure("a request failed after the crash of the daemon")
+            }
+            requests += 1
+            timeline.collect(from: &events)
+            guard !isRestarted, MonotonicClock.now() - death >= .milliseconds(100) else { continue }
+            NodeProcesses.reap()
+            timeline.note(MonotonicClock.now() - death, "restarting the daemon, as systemd would")
+            try first.start()
+            isRestarted = true
+        }
+        for line in timeline.lines { output.print("    " + line) }
+        output.done("n1 has answered all \(requests) requests meanwhile, and was not fenced")
+        return "\(fault.rawValue.leftPadded(to: 13, with: " "))  no outage"
+    }
+
+    /// Waits until the cluster is idle, names the next failure, and returns the events of n2 from now on.
+    private func announce(_ fault: DemoFault) throws(DemoFailure) -> EventStream {
+        try succeed(second, ["crm_resource", "--wait"])
+        output.title("A \(fault.rawValue): \(fault.explanation)")
+        do { return try second.client.events() } catch {
+            throw DemoFailure("cannot subscribe to events on n2: \(error)")
+        }
+    }
+
+    private func timeline(of fault: DemoFault, since death: Instant) -> FailoverTimeline {
+        let elapsed = Double((MonotonicClock.now() - death).nanoseconds) / 1e9
+        return FailoverTimeline(fault.rawValue, at: MonotonicClock.wallSeconds() - elapsed)
+    }
+
+    private func requireProgress(since begin: Instant, _ what: String, within limit: Duration = .seconds(60))
+        throws(DemoFailure)
+    {
+        if Interruption.happened { throw DemoFailure("interrupted") }
+        guard MonotonicClock.now() - begin < limit else {
+            throw DemoFailure("timed out after \(inSeconds(limit)) waiting for \(what)")
+        }
     }
 
     /// Waits until n2 has checked that n1's fence device reports "on". Only then does it believe an "off".
@@ -126,6 +165,8 @@ struct Demonstration {
     private func bringNodeBack() throws(DemoFailure) {
         output.title("Restarting n1")
         NodeProcesses.reap()
+        // A reboot would have emptied /run.
+        removeTree(first.directory.runningActions)
         try first.start()
         try wait("n1 to be online", .seconds(30)) {
             first.isMember
@@ -179,10 +220,7 @@ struct Demonstration {
     ) throws(DemoFailure) {
         let begin = MonotonicClock.now()
         while !condition() {
-            if Interruption.happened { throw DemoFailure("interrupted") }
-            guard MonotonicClock.now() - begin < limit else {
-                throw DemoFailure("timed out after \(inSeconds(limit)) waiting for \(what)")
-            }
+            try requireProgress(since: begin, what, within: limit)
             MonotonicClock.pause(pause)
         }
     }

@@ -10,6 +10,9 @@ package struct FailoverTimeline {
     private var fencingBegan: Double?
     /// How long the fence agent took; `nil` if no node was fenced.
     package private(set) var fencingTime: Duration?
+    private var hasDaemonCrashed = false
+    /// Whether a recurring monitor has run since a daemon has come back from a crash.
+    private(set) var isMonitoredAgain = false
 
     package init(_ failure: String, at death: Double) {
         self.death = death
@@ -27,6 +30,8 @@ package struct FailoverTimeline {
 
     package mutating func note(_ event: TimelineEvent) {
         guard let words = words(for: event), event.seconds >= death else { return }
+        if event.name == "daemon-crashed" { hasDaemonCrashed = true }
+        if resumesMonitoring(event) { isMonitoredAgain = true }
         if event.name == "fencing-started" {
             // When the device reports that the power is already off, the same fencing continues with a new step.
             guard fencingBegan == nil else { return }
@@ -45,11 +50,18 @@ package struct FailoverTimeline {
         }
     }
 
+    private func resumesMonitoring(_ event: TimelineEvent) -> Bool {
+        hasDaemonCrashed && event.name == "action-finished"
+            && event.fields["operation"]?.string?.hasSuffix("_0") == false
+    }
+
     /// Describes an event, or returns `nil` if it is not relevant to the failover.
     private func words(for event: TimelineEvent) -> String? {
         func field(_ name: String) -> String { event.fields[name]?.string ?? "?" }
         switch event.name {
         case "node-lost": return "\(field("node")) lost: \(event.fields["evidence"]?.string ?? "it is unreachable")"
+        case "daemon-crashed": return "\(field("node")) has rejoined, and reports the crash"
+        case _ where resumesMonitoring(event): return "\(field("resource")) is monitored again on \(field("node"))"
         case "resource-failed": return "detected: the monitor of \(field("resource")) failed"
         case "fencing-started": return "fencing \(field("target")) with \(field("device"))"
         case "fencing-succeeded": return "fenced: \(field("target")) is confirmed down"

@@ -199,6 +199,7 @@ final class ClusterWebBackend: WebBackend {
                 outages: timeline.outages(),
                 constraints: document.configuration.child("constraints")?.children ?? [],
                 fencing: fencingReadiness(snapshot, session), activity: session.connection().activity(),
+                directory: NodeDirectory(root: session.root),
                 databases: DatabaseOverview.all(in: document.root, session),
                 // A daemon of release 1.0.0 does not know this request.
                 network: (try? session.connection().network()) ?? NetworkMap()

@@ -57,7 +57,7 @@ package enum FailureDetectionEvent: Sendable, Equatable {
     /// The successor is now suspected or, if the value is `nil`, no longer suspected.
     case suspicionChanged(Suspicion?)
     case paused(NodePause)
-    /// A node is no longer a member. `cause` says how that was determined, as in "its daemon is not running".
+    /// A node is no longer a member. `cause` says how that was determined, as in "all links to it are down".
     case departed(NodeID, cause: String)
     /// Why this node cannot rely on the witness, as in "its watchdog does not work"; `nil` if it can again.
     case witnessProblem(String?)

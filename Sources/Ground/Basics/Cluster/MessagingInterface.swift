@@ -36,6 +36,8 @@ package enum MessagingRequest: Sendable, Equatable {
     case witness(WitnessHint)
     /// The number of resources that would have to move if this node left. Corosync ignores it.
     case resourceCount(Int)
+    /// Ends `wait_for_all`, because the absent nodes are known to be down. Corosync ignores it.
+    case cancelWaitForAll
 }
 
 package enum MessageLimits {

@@ -48,6 +48,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         /// No node is fenced for a resource that it has never run or whose agent it cannot launch, and a refresh restarts
         /// nothing that is healthy.
         case restraint
+        /// The crash of a quiet daemon that is restarted at once costs no node, and restarts no resource.
+        case harmlessCrash = "harmless crash"
         /// A resource is stopped with its own timeout, even after it has been deleted.
         case stoppedAsDefined = "stopped as defined"
         /// No node runs more live migrations at a time than `migration-limit` allows.

@@ -118,21 +118,6 @@ extension SimulatedCluster {
         return first != nil
     }
 
-    /// Sends the exit notices of a daemon that has died on a running host, unless the process that does so died too.
-    func sendExitNotices(of node: Int) {
-        let isSent = nodes[node].machine.isOn && evidenceGenerator.chance(0.8)
-        if let transport { return transport.daemonStopped(node, sendsExitNotice: isSent) }
-        guard isSent else { return }
-        for peer in nodes.indices where peer != node && nodes[peer].isUp && nodes[peer].trustedLinks[node] {
-            for time in [1, 21, 101] {
-                guard let delay = network.arrivals(from: node, to: peer, &evidenceGenerator).0 else { continue }
-                let notice = SimulationEvent.exitNoticeArrives(
-                    node: peer, incarnation: nodes[peer].incarnation, from: node, run: nodes[node].incarnation)
-                schedule(notice, after: .milliseconds(time) + delay)
-            }
-        }
-    }
-
     private func traceEvent(_ node: Int, _ event: MessagingDaemon.Event) {
         switch event {
         case .messaging(.packetReceived(let packet, let sender)):

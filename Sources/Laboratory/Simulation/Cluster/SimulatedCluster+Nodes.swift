@@ -69,7 +69,7 @@ extension SimulatedCluster {
     func stopDaemon(_ node: Int) {
         guard nodes[node].isUp else { return }
         trace(node, "its daemon is gone")
-        sendExitNotices(of: node)
+        transport?.daemonStopped(node)
         nodes[node].messaging = nil
         nodes[node].manager = nil
         ais?.daemonStopped(node)

@@ -287,11 +287,6 @@ final class SimulatedCluster {
         case .clientActs(let node, let incarnation):
             guard isAlive(node, incarnation), !isPaused(node, event) else { return }
             actAsClient(node)
-        case .exitNoticeArrives(let node, let incarnation, let peer, let run):
-            // The transport drops the notice once the peer's next daemon has answered a ping.
-            let isOutdated = nodes[peer].incarnation != run && nodes[peer].trustedLinks[node]
-            guard isAlive(node, incarnation), !isOutdated, !isPaused(node, event) else { return }
-            feed(node, .daemonMissing(nodes[peer].id))
         case .configurationRead(let node, let incarnation):
             guard isAlive(node, incarnation), !isPaused(node, event) else { return }
             leaveAddress(node)

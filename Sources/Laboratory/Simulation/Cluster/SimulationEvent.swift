@@ -11,8 +11,6 @@ enum SimulationEvent {
     case timerExpires(node: Int, incarnation: UInt32, DaemonTimer, generation: UInt32)
     case linkChanges(node: Int, incarnation: UInt32, peer: Int, isUp: Bool, generation: UInt32)
     case ringSequenceStored(node: Int, incarnation: UInt32, UInt64)
-    /// `node` is told that the incarnation `run` of a peer's daemon has exited.
-    case exitNoticeArrives(node: Int, incarnation: UInt32, from: Int, run: UInt32)
     /// The configuration has been reloaded.
     case configurationRead(node: Int, incarnation: UInt32)
     case machineStarts(node: Int)

@@ -124,7 +124,7 @@ struct TransportFuzz {
             switch effect {
             case .transmit(let bytes, _, let link), .forward(let bytes, let link): carry(bytes, from: index, over: link)
             case .deliver: deliveredCount += 1
-            case .reachabilityChanged, .linkChanged, .probeAnswered, .daemonExited, .oldLinksUnneeded, .mtuChanged,
+            case .reachabilityChanged, .linkChanged, .probeAnswered, .oldLinksUnneeded, .mtuChanged,
                 .matrixChanged, .connectivityChanged, .report, .complain:
                 break
             }

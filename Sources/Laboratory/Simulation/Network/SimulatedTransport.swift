@@ -68,13 +68,7 @@ final class SimulatedTransport {
         scheduleWakeUp(node)
     }
 
-    /// Ends a node's transport. If `sendsExitNotice` is set, its host tells the other nodes.
-    func daemonStopped(_ node: Int, sendsExitNotice: Bool) {
-        guard let notice = engines[node].take()?.exitNotice, sendsExitNotice else { return }
-        for peer in 0..<cluster.nodes.count - 1 {
-            for link in 0..<linkCount { carry(notice, from: node, over: .init(peer: peer, link: link)) }
-        }
-    }
+    func daemonStopped(_ node: Int) { engines[node] = nil }
 
     private static func endpoint(_ node: Int, _ link: Int) -> Endpoint {
         Endpoint(low: UInt64(node) << 8 | UInt64(link), port: 5405)
@@ -135,7 +129,6 @@ final class SimulatedTransport {
             if cluster.options.selfTest == .ignoreMatrix { connectivity.avoided = [] }
             cluster.feed(node, .connectivityChanged(connectivity))
         case .probeAnswered(let peer): cluster.feed(node, .probeAnswered(peer))
-        case .daemonExited(let peer): cluster.feed(node, .daemonMissing(peer))
         case .report(let text, _), .complain(let text): cluster.trace(node, "transport logs \(text)")
         case .linkChanged, .oldLinksUnneeded, .mtuChanged, .matrixChanged: break
         }

@@ -46,6 +46,10 @@ extension SimulatedCluster {
         }
         settings.executor.inventory = Inventory(journal: Array(nodes[node].machine.actions.inventory.values))
         settings.memories = nodes[node].machine.actions.memories
+        settings.restartWait = token * 22 / 10
+        // As `CrashRecord` does. A daemon that it keeps down is one of the simulated faults anyway.
+        settings.crashReport = settings.memories[.daemon]
+        nodes[node].machine.actions.note(.remember(.daemon, "crash-daemon.txt"))
         nodes[node].lastMember = member
         nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
         feed(node, .clientConnected(processID: member.processID))
@@ -233,6 +237,7 @@ extension SimulatedCluster {
             case .fenced, .failed, .incompatible: false
             }
         if disarms { operateWatchdog(.disarm, on: node) }
+        nodes[node].machine.actions.note(.remember(.daemon, ""))
         stopDaemon(node)
         if let randomOperator { return randomOperator.hosts.daemonExited(on: node, reason) }
         let usual = Duration.milliseconds(500 + generator.below(1500))

@@ -169,7 +169,7 @@ extension SimulatedCluster {
         let start = now
         guard let settled = waitUntilSettled(for: .seconds(2)) else { return }
         outcome.settlingTime = settled - start
-        guard waitForFenceDevice(), surviveLossWithWitness(), surviveFrozenDisk() else { return }
+        guard waitForFenceDevice(), surviveCrash(), surviveLossWithWitness(), surviveFrozenDisk() else { return }
         if let outage = faultProfile.outage, !options.reliesOnWatchdogs, !surviveOutage(outage) { return }
         guard waitForFenceDevice(), surviveFaultyMembers() else { return }
         isSending = false

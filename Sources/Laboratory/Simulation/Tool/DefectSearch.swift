@@ -90,6 +90,7 @@ struct DefectSearch: Sendable {
         Self(.hideMigrationLimit, fails: .actionLimits, in: .longOperator),
         Self(.hideOutages, fails: .trueOutages, in: .randomOperator),
         Self(.waitForDisk, fails: .recoveryWithoutDisk, in: .cluster),
+        Self(.restartLate, fails: .harmlessCrash, in: .cluster),
         Self(.trustUsers, fails: .harmlessUsers, in: .cluster),
         Self(.hidePayloadLimit, fails: .messagesFit, in: .hardPair),
         Self(.waitForSilentMember, fails: .noMemberBlocks, in: .hardPair),

@@ -71,7 +71,7 @@ package struct Holding: Sendable, Hashable {
     /// Whether resources or actions may be running on the node.
     package var mayHoldResources: Bool { proof == nil || !leftRunning.isEmpty }
 
-    var holdsNothing: Bool { !mayHoldResources && !mayHoldLocks }
+    package var holdsNothing: Bool { !mayHoldResources && !mayHoldLocks }
 
     /// Whether the node was fenced or confirmed to be down, as opposed to having shut down by itself.
     package var isFenced: Bool { proof != nil && proof != .stopped }

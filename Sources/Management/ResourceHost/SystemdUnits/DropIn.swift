@@ -13,6 +13,8 @@ internal import Synchronization
 package struct DropIn {
     static let fileName = "50-lockstep.conf"
     static let daemonUnit = "lockstepd.service"
+    /// It is ordered before the daemon. Only at a shutdown does it have a job, so a restart of the daemon waits for no unit.
+    private static let target = "lockstep-resources.target"
     /// The threads that run operations and that watch units both write these files.
     private static let lock = Mutex(())
 
@@ -33,7 +35,7 @@ package struct DropIn {
                 rmdir(directory)
                 return false
             }
-            var text = "# Present while the cluster manages this unit.\n[Unit]\nBefore=\(Self.daemonUnit)\n"
+            var text = "# Present while the cluster manages this unit.\n[Unit]\nBefore=\(Self.target)\n"
             if control == .managed, unit.hasSuffix(".service") { text += "[Service]\nRestart=no\n" }
             let previous = try? File.readText(path, limit: 4096)
             guard previous != text, mkdir(directory, 0o755) == 0 || errno == EEXIST else { return false }

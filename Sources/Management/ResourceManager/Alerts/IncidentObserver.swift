@@ -34,6 +34,8 @@ struct IncidentObserver: Sendable {
             tracker.add(Failure(.nodeFenced, on: node), in: context)
         case .fencingFailed(let node, let action, let result) where action != unfencing && result != .spared:
             tracker.add(Failure(.fencingFailed, on: node, reason: result.description), in: context)
+        case .daemonCrashed(let node, let report):
+            tracker.add(Failure(.daemonCrashed, on: node, reason: "its report is \(report) on that node"), in: context)
         case .nodeJoined(let node): tracker.nodeJoined(node, in: context)
         // No event announces that a remote node has returned.
         case .transitionFinished: tracker.update(in: context)

@@ -5,10 +5,23 @@ import XMLTree
 
 /// This node's transient attributes as the journal keeps them, so that a daemon which restarts next to running resources
 /// does not lose their connectivity attributes and promotion scores.
-///
-/// Fail counts are left out, because the failures end with the daemon. So are the requests to shut down or to fence the
-/// node, and the attributes that the cluster sets for itself.
 struct InheritedAttributes: Sendable, Equatable {
+    /// How the previous daemon has ended. Each case passes on what the one before does, and more.
+    enum Ending: Comparable {
+        /// Only the attributes of agents and administrators are passed on.
+        case exit
+        /// Fail counts are kept too, or a crash would move resources back to where they have failed.
+        case crash
+        /// The members have waited for the node, so it is still unfenced, and a request to fence it still stands.
+        case awaitedCrash
+
+        fileprivate func passesOn(_ name: String) -> Bool {
+            if name == "shutdown" || name.hasPrefix(ProvidedAttributes.deletionPrefix) { return false }
+            if name.hasPrefix("#") || name == "terminate" { return self == .awaitedCrash }
+            return self >= .crash || FailureAttribute.parse(name) == nil
+        }
+    }
+
     /// The sets of the node's `transient_attributes` element.
     private var sets: [XMLElement] = []
     /// The private and dampened attributes that have a value on this node.
@@ -18,13 +31,13 @@ struct InheritedAttributes: Sendable, Equatable {
 
     /// - Parameter state: This node's `node_state`.
     init(of state: XMLElement, stored: [AttributeStore.Entry]) {
-        sets = Self.inheritable(in: state)
-        self.stored = stored.filter { $0.value?.text != nil && Self.isInherited($0.name) }
+        sets = Self.inheritable(in: state, after: .crash)
+        self.stored = stored.filter { $0.value?.text != nil && Ending.exit.passesOn($0.name) }
     }
 
     /// Reads what `element` has written. Anything malformed is ignored.
-    init(_ element: XMLElement) {
-        sets = Self.inheritable(in: element)
+    init(_ element: XMLElement, after ending: Ending) {
+        sets = Self.inheritable(in: element, after: ending)
         stored = element.children("stored").compactMap { entry in
             guard let name = entry["name"], let value = entry["value"] else { return nil }
             let policy = AttributeStore.DampeningPolicy(
@@ -53,13 +66,14 @@ struct InheritedAttributes: Sendable, Equatable {
     }
 
     /// Returns this daemon's `node_state` with the changes that others have made to that of its predecessor.
-    static func applying(changesIn former: XMLElement, to state: XMLElement) -> XMLElement {
+    static func applying(changesIn former: XMLElement, to state: XMLElement, followsCrash: Bool) -> XMLElement {
+        let ending: Ending = followsCrash && former["in_ccm"] == "true" ? .awaitedCrash : .exit
         // The DC puts an absent node into maintenance mode only until it returns (`HoldingRules`).
         var former = former
         former.withChild("transient_attributes") { all in
             for index in all.children.indices { all.children[index].removeChildren { $0["name"] == "maintenance" } }
         }
-        let changed = inheritable(in: former)
+        let changed = inheritable(in: former, after: ending)
         let names = Set(
             (former.child("transient_attributes")?.children ?? []).flatMap(\.children).compactMap { $0["name"] })
         var state = state
@@ -67,7 +81,9 @@ struct InheritedAttributes: Sendable, Equatable {
             for index in own.children.indices {
                 own.children[index].removeChildren { pair in
                     let name = pair["name"] ?? ""
-                    return isInherited(name)
+                    // The members know better: they may have seen a cleanup, or have declared the node lost.
+                    if FailureAttribute.parse(name) != nil { return true }
+                    return ending.passesOn(name)
                         && (names.contains(name) || names.contains(ProvidedAttributes.deletionPrefix + name))
                 }
             }
@@ -76,15 +92,12 @@ struct InheritedAttributes: Sendable, Equatable {
         return state
     }
 
-    private static func inheritable(in state: XMLElement) -> [XMLElement] {
+    private static func inheritable(in state: XMLElement, after ending: Ending) -> [XMLElement] {
         (state.child("transient_attributes")?.children ?? []).map { set in
             var set = set
-            set.removeChildren { !isInherited($0["name"] ?? "") }
+            set.removeChildren { !ending.passesOn($0["name"] ?? "") }
             return set
         }
     }
 
-    private static func isInherited(_ name: String) -> Bool {
-        !name.hasPrefix("#") && name != "shutdown" && name != "terminate" && FailureAttribute.parse(name) == nil
-    }
 }

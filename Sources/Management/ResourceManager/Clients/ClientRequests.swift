@@ -140,7 +140,7 @@ struct ClientRequests: Sendable {
             if fencing.fencer.devices(thatCanFence: node).isEmpty { try cluster.requireNode(node) }
             let request = awaitFencing(
                 of: node, action, purpose: isFencingTest ? .trial : .order, timeout: timeout, delay: delay, id, access)
-            return [.send(fencing.message(requesting: request, in: cluster))]
+            return [.orderFencing(request)]
         case .confirmFenced(let node):
             try cluster.requireMembership()
             try cluster.requireNode(node)

@@ -19,6 +19,8 @@ struct ClusterFencing: Sendable {
     private var unsettled = DeferredFencing()
     private var lockFencing = LockFencing()
     var lateNodes = LateNodes()
+    /// The requests of local clients that wait for the end of a membership change.
+    private var orders: [FencingRequest] = []
     /// Whether applications use the AIS services.
     private(set) var hasApplications = false
 
@@ -113,6 +115,10 @@ struct ClusterFencing: Sendable {
         return (effects, messages)
     }
 
+    mutating func deferOrder(_ request: FencingRequest) { orders.append(request) }
+
+    mutating func takeOrders() -> [FencingRequest] { exchange(&orders, with: []) }
+
     /// Returns the effects of `LateNodes.update`.
     mutating func updateLateNodes(ring: [NodeID], in cluster: ClusterView) -> [ComponentEffect] {
         lateNodes.update(ring: ring, fencer, in: cluster)
@@ -134,6 +140,9 @@ struct ClusterFencing: Sendable {
         fencer.holdings.stopped(cluster.name(of: node), leftRunning: notice.leftRunning, unrecorded: notice.unrecorded)
         fencer.holdings.resourcesConfigured(cluster.isConfigured)
     }
+
+    /// Takes over the previous daemon's knowledge that a node holds nothing. See `CrashRecovery`.
+    mutating func recallAsDown(_ name: String) { fencer.holdings.stopped(name, leftRunning: []) }
 
     /// Takes over the notes of the daemons that have left resources running. Call it once the members have the same CIB.
     mutating func recallNotes(in cluster: ClusterView) {

@@ -10,9 +10,11 @@ package struct ClusterEvent: Sendable, Equatable {
     package enum Kind: Sendable, Equatable {
         /// This node's daemon has started. Any state from earlier events may be outdated.
         case daemonStarted(node: String, version: String)
+        /// A node's daemon has crashed or was killed, and the next one has joined. `report` is a path on that node.
+        case daemonCrashed(node: String, report: String)
         case nodeJoined(node: String)
-        /// The node left the cluster without having shut down cleanly. `evidence` says how that was detected, as in "its
-        /// daemon is not running"; it is `nil` if that is unknown.
+        /// The node left the cluster without having shut down cleanly. `evidence` says how that was detected, as in "all
+        /// links to it are down"; it is `nil` if that is unknown.
         case nodeLost(node: String, evidence: String? = nil)
         /// The node left after a clean shutdown.
         case nodeLeft(node: String)
@@ -79,7 +81,8 @@ extension ClusterEvent {
             case .schedulingFailed: .schedulingFailed(reason: "see the log")
             case .fencingFailed(let target, let action, let result):
                 .fencingFailed(target: target, action: action, result: result.withoutOutput)
-            case .daemonStarted, .nodeJoined, .nodeLost, .nodeLeft, .membershipChanged, .ringFormed, .quorumChanged,
+            case .daemonStarted, .daemonCrashed, .nodeJoined, .nodeLost, .nodeLeft, .membershipChanged, .ringFormed,
+                .quorumChanged,
                 .controllerChanged, .configurationChanged, .configurationAdopted, .transitionComputed,
                 .transitionFinished, .transitionAborted, .actionStarted, .resourceFailed, .fencingRequested,
                 .fencingStarted,
@@ -124,6 +127,7 @@ extension ClusterEvent {
     package var name: String {
         switch kind {
         case .daemonStarted: "daemon-started"
+        case .daemonCrashed: "daemon-crashed"
         case .nodeJoined: "node-joined"
         case .nodeLost: "node-lost"
         case .nodeLeft: "node-left"
@@ -171,6 +175,7 @@ extension ClusterEvent {
             [Field("node", .text(node))]
         case .membershipChanged(let members): [Field("members", .list(members))]
         case .daemonStarted(let node, let version): [Field("node", .text(node)), Field("version", .text(version))]
+        case .daemonCrashed(let node, let report): [Field("node", .text(node)), Field("report", .text(report))]
         case .ringFormed(let description, let interruption):
             [
                 Field("description", .text(description)),

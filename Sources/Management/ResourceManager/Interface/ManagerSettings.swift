@@ -27,6 +27,10 @@ package struct ManagerSettings: Sendable, Equatable {
     /// How long absent nodes are spared from fencing after a cold start or after quorum has returned. The cluster option
     /// `dc-deadtime` overrides it.
     package var lateNodeGrace = Duration.seconds(20)
+    /// How long a node that is in the ring may take to restart its daemon: as long as the ring waits for a silent node.
+    package var restartWait = Duration.milliseconds(6600)
+    /// The path of the previous daemon's crash report, or `nil` unless that daemon has crashed or was killed.
+    package var crashReport: String?
     /// The number of the last scheduler run that this node saved to disk as DC. After a restart of the daemon,
     /// scheduler runs and transitions are numbered onward from this value.
     package var lastSchedule: UInt64

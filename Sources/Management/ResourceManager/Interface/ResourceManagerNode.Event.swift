@@ -134,6 +134,8 @@ extension ResourceManagerNode {
         case joinReports
         /// Ends the grace period in which absent nodes are not fenced.
         case lateNodes
+        /// Ends the wait for a member's next daemon. If that has joined, the timer has no effect.
+        case restartWait
         /// A new transition is due because of `cluster-recheck-interval` or a time that the scheduler specified.
         case recheck
         /// A node did not report an action's result within its timeout plus `cluster-delay`.

@@ -66,7 +66,7 @@ struct Joining: Sendable {
         guard hasInherited, let former = cluster.document.nodeState(of: cluster.settings.node),
             !Self.describes(.init(node: cluster.settings.node, incarnation: cluster.incarnation), cluster.document)
         else { return }
-        memory.applyChanges(in: former)
+        memory.applyChanges(in: former, followsCrash: cluster.settings.crashReport != nil)
     }
 
     /// Takes the transient attributes of an earlier daemon, as a `node_state`, for this node's first report.
@@ -186,9 +186,9 @@ struct JoinMemory: Sendable {
     }
 
     /// Takes over what others have set or deleted in the `node_state` of this node's earlier daemon.
-    fileprivate mutating func applyChanges(in former: XMLElement) {
+    fileprivate mutating func applyChanges(in former: XMLElement, followsCrash: Bool) {
         guard let id = former.id, let state = own[id] else { return }
-        own[id] = InheritedAttributes.applying(changesIn: former, to: state)
+        own[id] = InheritedAttributes.applying(changesIn: former, to: state, followsCrash: followsCrash)
         if inherited != nil { inherited = own[id] }
     }
 

@@ -15,6 +15,8 @@ struct ClusterMembership: Sendable {
     private enum StartWait { case pending, armed, over }
 
     var joining = Joining()
+    var restarts = RestartWait()
+    var crash = CrashRecovery()
     private var election: DCElection
     private var nodesKnownDown = NodesKnownDown()
     private var startWait = StartWait.pending
@@ -75,6 +77,7 @@ struct ClusterMembership: Sendable {
         hello.name = settings.nodeName
         hello.processors = UInt16(clamping: settings.processors)
         hello.startsInStandby = settings.startsInStandby
+        hello.crashReport = crash.report
         return hello
     }
 
@@ -144,16 +147,25 @@ struct ClusterMembership: Sendable {
         unpublished = MembershipChanges(previousDC: controller, formerMembers: names)
         var effects: [ComponentEffect] = []
         for node in changes.lost.map(cluster.named) {
+            defer { effects.append(.alert(.membership(node, isMember: false))) }
+            // Its next daemon has taken over, so its resources were never out of the cluster's reach.
+            if hello(of: node.id)?.crashReport != nil { continue }
             let isClean =
                 cluster.holdings[node.name]?.proof != nil
                 || cluster.document.nodeState(of: node.id)?["expected"] == "down"
             effects += [
                 .publish(isClean ? .nodeLeft(node: node.name) : .nodeLost(node: node.name, evidence: causes[node.id])),
                 .log(isClean ? .info : .warning, "node \(node.name) \(isClean ? "left the cluster" : "was lost")"),
-                .alert(.membership(node, isMember: false)),
             ]
         }
         for node in changes.joined.map(cluster.named) {
+            // While a member runs release 1.0.0, only the node itself knows.
+            if let report = node.id == cluster.settings.node ? crash.report : hello(of: node.id)?.crashReport {
+                effects += [
+                    .publish(.daemonCrashed(node: node.name, report: report)),
+                    .log(.warning, "lockstepd on \(node.name) has been restarted after a crash; see \(report) there"),
+                ]
+            }
             effects.append(.publish(.nodeJoined(node: node.name)))
             // A node that has just joined sends no alerts about the members that were already there.
             if !changes.formerMembers.isEmpty { effects.append(.alert(.membership(node, isMember: true))) }
@@ -184,7 +196,9 @@ struct ClusterMembership: Sendable {
         }
         guard startWait == .pending else { return [] }
         startWait = .armed
-        return [.emit(.arm(.startWait, after: cluster.options.deadTime ?? cluster.settings.startWait))]
+        // The other daemons may have crashed too. Without them, this node would stop its resources for lack of quorum.
+        let least = crash.report == nil || othersAreDown(in: cluster) ? .zero : cluster.settings.restartWait
+        return [.emit(.arm(.startWait, after: max(least, cluster.options.deadTime ?? cluster.settings.startWait)))]
     }
 
     mutating func endStartWait() { startWait = .over }

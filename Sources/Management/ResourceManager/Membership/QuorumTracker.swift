@@ -93,7 +93,11 @@ struct QuorumTracker: Sendable {
 
     /// Sets `have-quorum` and `no-quorum-panic` in the scheduler's input from the current quorum state. The values in
     /// the CIB may be outdated, because a change delayed by a network partition can overwrite them.
-    func annotate(_ snapshot: inout XMLElement, options: ClusterOptions) {
+    func annotate(_ snapshot: inout XMLElement, options: ClusterOptions, followsCrash: Bool) {
+        // The previous daemon would have kept quorum with these votes, and its resources with it.
+        if followsCrash, view?.isOnlyWaitingForAll == true, !options.ignoresQuorum {
+            snapshot.overrideQuorumPolicy(with: "freeze")
+        }
         if hasLostAtWitness, options.ignoresQuorum { snapshot.overrideQuorumPolicy(with: "stop") }
         snapshot["have-quorum"] = isQuorate ? "1" : "0"
         // A node fences itself only if it has lost quorum, not if it has just started and never had it.

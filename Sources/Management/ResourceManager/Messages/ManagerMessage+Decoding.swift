@@ -187,6 +187,7 @@ extension Hello {
         actions = try reader.readList { (reader) throws(DecodingFailure) in
             InFlightActions.Entry(try ActionRequest(from: &reader), from: try NodeID(from: &reader))
         }
+        crashReport = try reader.readOptionalText()
     }
 }
 

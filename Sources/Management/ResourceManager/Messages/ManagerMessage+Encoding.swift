@@ -200,6 +200,7 @@ extension Hello {
             entry.order.write(to: &writer)
             writer.write(entry.controller.rawValue)
         }
+        writer.write(crashReport)
     }
 }
 

@@ -120,6 +120,8 @@ struct Hello: Equatable {
     var witnessProblem: String?
     /// Since protocol version 4.
     var details: FencingMember.Details?
+    /// As in `CrashRecovery.report`. Since protocol version 4.
+    var crashReport: String?
 }
 
 /// What a node says at the end of its shutdown. See `ShutdownSequence`.

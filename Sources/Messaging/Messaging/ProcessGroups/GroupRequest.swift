@@ -61,7 +61,7 @@ extension GroupRequest {
             case .leave(let group):
                 endMessages()
                 joined.append(.leave(group, processID: processID))
-            case .reportFailure, .witness, .resourceCount: break
+            case .reportFailure, .witness, .resourceCount, .cancelWaitForAll: break
             case .multicast(let group, let payload):
                 if messages?.group != group { endMessages() }
                 let start = messages?.bytes.count ?? 0

@@ -6,8 +6,6 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
     case leftCleanly
     /// All links to the node are down.
     case unreachable
-    /// The node's host sent an exit notice, which means that its daemon is not running.
-    case daemonGone
     /// The node was suspected, and a fence device confirmed that it is down.
     case proved(FailureEvidence)
     /// No packet has arrived from the node since the token was lost.
@@ -28,7 +26,6 @@ package enum DepartureCause: Sendable, Equatable, CustomStringConvertible {
         switch self {
         case .leftCleanly: "it left cleanly"
         case .unreachable: "all links to it are down"
-        case .daemonGone: "its daemon is not running"
         case .proved(let evidence): evidence.description
         case .silent: "it did not respond"
         case .poorlyConnected: "it cannot exchange packets with all other members, even through a relay"

@@ -1,7 +1,6 @@
 internal import Basics
 
-/// Tracks signs of life from the members of the current ring: when the last packet from each member arrived, and
-/// whether its host has since reported that the daemon has exited.
+/// Tracks signs of life from the members of the current ring: when the last packet from each member arrived.
 ///
 /// While a new ring is forming, this distinguishes a dead node from a node that has not agreed on the membership yet. A
 /// dead node can then be excluded without waiting for the consensus timeout.
@@ -12,28 +11,19 @@ struct FailureDetector: Sendable, Equatable {
 
     private let members: NodeSet
     private var lastPacketAt: [Instant]
-    private var exitedAt: [Instant?]
 
     /// Starts tracking the members of a ring that has just been installed. All of them count as seen at `now`.
     init(members: NodeSet = NodeSet(), at now: Instant = .origin) {
         self.members = members
         lastPacketAt = Array(repeating: now, count: members.count)
-        exitedAt = Array(repeating: nil, count: members.count)
     }
 
-    /// Records a packet that originated at a node, which refutes an earlier exit notice. Non-members are ignored.
+    /// Records a packet that originated at a node. Non-members are ignored.
     mutating func recordPacket(_ node: NodeID, at now: Instant) {
-        if let index = members.index(of: node) { (lastPacketAt[index], exitedAt[index]) = (now, nil) }
-    }
-
-    /// Records an exit notice from a node's host.
-    mutating func recordExit(_ node: NodeID, at now: Instant) {
-        if let index = members.index(of: node), exitedAt[index] == nil { exitedAt[index] = now }
+        if let index = members.index(of: node) { lastPacketAt[index] = now }
     }
 
     /// Returns when the last packet from a member arrived; `nil` for non-members.
     func lastPacketTime(_ node: NodeID) -> Instant? { members.index(of: node).map { lastPacketAt[$0] } }
 
-    /// Returns when the first exit notice after a member's last packet arrived; `nil` if there was none.
-    func exitTime(_ node: NodeID) -> Instant? { members.index(of: node).flatMap { exitedAt[$0] } }
 }

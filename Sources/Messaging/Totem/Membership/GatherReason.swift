@@ -10,8 +10,6 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
     case heartbeatMissed
     /// These nodes did not answer this node's join messages in time.
     case nodesSilent([NodeID])
-    /// The node's host sent an exit notice, which means that its daemon is not running.
-    case daemonGone(NodeID)
     /// The node was suspected, and there is evidence that it is down.
     case failureProved(NodeID)
     case tokenLostWhileCommitting
@@ -35,7 +33,6 @@ package enum GatherReason: Sendable, Equatable, CustomStringConvertible {
         case .nodesUnreachable(let nodes): "the token was lost and all links to \(Self.list(nodes)) are down"
         case .heartbeatMissed: "the heartbeat timeout (heartbeat_failures_allowed) expired"
         case .nodesSilent(let nodes): "no response from \(Self.list(nodes))"
-        case .daemonGone(let node): "the daemon on node \(node) is no longer running"
         case .failureProved(let node): "a fence device confirmed that node \(node) is down"
         case .tokenLostWhileCommitting: "the token was lost while a ring was being committed"
         case .tokenLostInRecovery: "the token was lost during recovery"

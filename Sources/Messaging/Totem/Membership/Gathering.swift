@@ -81,10 +81,6 @@ struct Gathering: Sendable, Equatable {
         if let silence { silences.append(NodePause(node, .silence, silence)) }
     }
 
-    /// Records that a node's host has sent an exit notice. Any later packet from that node
-    /// must come from a restarted daemon, which is no longer a member of the current ring.
-    mutating func recordDaemonMissing(of node: NodeID) { returned.insert(node) }
-
     /// Merges the known and failed nodes that a join message lists into this node's own lists.
     ///
     /// - Parameters:

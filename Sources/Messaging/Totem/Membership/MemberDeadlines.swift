@@ -2,12 +2,10 @@ internal import Basics
 
 /// Decides when a node that is proposed for a new ring is given up, and why.
 ///
-/// A live member answers a join message immediately. A member that does not is considered dead in these cases:
-///
-/// - Its host has sent an exit notice. An ICMP error would not do, because a firewall can send the same one.
-/// - It has been silent for the token timeout, the transport does not report any link to it as up, and it has not
-///   returned within `TotemTimeouts.unreachableWait`. Silence alone is not enough while a link is up, because the join
-///   message may have been sent on another link that has just failed.
+/// A live member answers a join message immediately. One that does not is considered dead if it has been silent for the
+/// token timeout, the transport does not report any link to it as up, and it has not returned within
+/// `TotemTimeouts.unreachableWait`. Silence alone is not enough while a link is up, because the join message may have
+/// been sent on another link that has just failed. A daemon that has crashed gets the same time to be restarted.
 ///
 /// A node that is not a member is given up once the link matrix has firmly ruled it out.
 struct MemberDeadlines {
@@ -50,7 +48,6 @@ struct MemberDeadlines {
     }
 
     private func cause(of node: NodeID) -> DepartureCause {
-        if ring.failureDetector.exitTime(node) != nil { return .daemonGone }
         if ring.links.lostAt[node] != nil { return .unreachable }
         let isHeard = ring.failureDetector.lastPacketTime(node).map { $0 >= ring.silentSince } ?? true
         return isHeard && ring.links.avoids(node) ? .poorlyConnected : .silent
@@ -63,7 +60,6 @@ struct MemberDeadlines {
         }
         let (timeouts, rotation) = (ring.settings.timeouts, ring.token.shortestRotation)
         let answerTime = FailureDetector.answerTime + (rotation ?? .zero) * 2
-        if let exit = ring.failureDetector.exitTime(node) { return max(gatheringSince, exit) + answerTime }
         // Packets can still arrive over a link that is down in the other direction.
         if let lostAt = ring.links.lostAt[node] { return endOfWait(silentSince: silence(lastPacket, lostAt)) }
         if rotation == nil || ring.settings.reportsReachability && ring.links.reachable.contains(node) { return nil }

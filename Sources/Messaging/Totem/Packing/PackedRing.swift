@@ -22,8 +22,6 @@ package struct PackedRing: Sendable {
         /// A peer's link state has changed. The peer is reachable if at least one link is up.
         case reachabilityChanged(NodeID, isReachable: Bool)
         case connectivityChanged(Connectivity)
-        /// The node's host has sent an exit notice: its daemon is not running.
-        case daemonMissing(NodeID)
         /// A node has answered a `probe`.
         case probeAnswered(NodeID)
         /// There is evidence that a suspected node is down.
@@ -150,8 +148,6 @@ package struct PackedRing: Sendable {
             pass(.reachabilityChanged(node, isReachable: isReachable), at: now, into: &effects)
         case .connectivityChanged(let connectivity):
             pass(.connectivityChanged(connectivity), at: now, into: &effects)
-        case .daemonMissing(let node):
-            pass(.daemonMissing(node), at: now, into: &effects)
         case .probeAnswered(let node):
             pass(.probeAnswered(node), at: now, into: &effects)
         case .failureProved(let suspicion, let evidence):

@@ -161,19 +161,6 @@ extension RingProtocol {
 
     private var expiredMembers: [Departure] { MemberDeadlines(self)?.expired ?? [] }
 
-    /// Handles an exit notice from a member's host. This node enters the gather phase immediately, in which the member
-    /// must answer a join message or be marked as failed.
-    mutating func daemonMissing(_ node: NodeID, into effects: inout [Effect]) {
-        guard node != settings.node, ringMembers.contains(node) else { return }
-        failureDetector.recordExit(node, at: now)
-        gathering.recordDaemonMissing(of: node)
-        switch state {
-        case .operational, .committing, .recovering: enterGather(.daemonGone(node), into: &effects)
-        case .gathering: watchSilence(into: &effects)
-        case .idle, .left: return
-        }
-    }
-
     // MARK: Links
 
     /// Handles a link change. A link failure alone does not end a ring, and a member may still return while the

@@ -27,9 +27,6 @@ package struct RingProtocol: Sendable {
         case framesQueued
         case reachabilityChanged(NodeID, isReachable: Bool)
         case connectivityChanged(Connectivity)
-        /// The node's host has sent an exit notice: its daemon is not running. The protocol still checks whether the
-        /// node answers.
-        case daemonMissing(NodeID)
         /// A node has answered a `probe`.
         case probeAnswered(NodeID)
         /// There is evidence that a suspected node is down.
@@ -130,8 +127,6 @@ package struct RingProtocol: Sendable {
             changeReachability(of: node, to: isReachable, into: &effects)
         case (_, .connectivityChanged(let connectivity)):
             changeConnectivity(to: connectivity, into: &effects)
-        case (_, .daemonMissing(let node)):
-            daemonMissing(node, into: &effects)
         case (_, .probeAnswered(let node)):
             heard(from: node, into: &effects)
         case (_, .failureProved(let suspicion, let evidence)):

@@ -70,7 +70,7 @@ package struct RingStatistics: Sendable, Equatable {
 
     mutating func gathered(because reason: GatherReason) {
         switch reason {
-        case .tokenLost, .heartbeatMissed, .nodesUnreachable, .daemonGone, .failureProved: tokensLostInOperation += 1
+        case .tokenLost, .heartbeatMissed, .nodesUnreachable, .failureProved: tokensLostInOperation += 1
         case .tokenLostWhileCommitting: tokensLostInCommit += 1
         case .tokenLostInRecovery: tokensLostInRecovery += 1
         case .consensusTimedOut: consensusTimeouts += 1

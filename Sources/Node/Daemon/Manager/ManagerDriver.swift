@@ -67,6 +67,8 @@ final class ManagerDriver {
         /// The mailbox of the thread that runs agents and stores secrets. Its results arrive as `.agentFinished` and
         /// `.secretsRead`.
         var agents: Mailbox<AgentDriver.Message>
+        /// Writes a memory to the journal at once, so that no later message can overtake it.
+        var remember: @Sendable (JournalNote.Memory, String) -> Void
         /// The mailbox of the thread that watches resources. Its events arrive as `.resourceChanged`.
         var watcher: Mailbox<WatcherThread.Message>
         /// Passes a request to the thread that manages the connections to remote nodes. Connection events arrive as
@@ -241,6 +243,7 @@ final class ManagerDriver {
             if case .alert = run { alerts.insert(run) }
             callbacks.agents.post(.run(run, invocation))
         case .terminateAgent(let run): callbacks.agents.post(.terminate(run))
+        case .noteInJournal(.remember(.downNodes, let text)): callbacks.remember(.downNodes, text)
         case .noteInJournal(let note): callbacks.agents.post(.note(note))
         case .watchResource(let watch): callbacks.watcher.post(.watch(watch))
         case .configureUnit(let unit, let control): callbacks.watcher.post(.configureUnit(unit, control))

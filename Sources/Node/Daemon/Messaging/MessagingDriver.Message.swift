@@ -69,8 +69,6 @@ extension MessagingDriver {
         /// Writes the state of the witness to disk. `WitnessEvent.memoryStored` arrives once it is durable.
         var storeWitnessMemory: @Sendable (UInt64, WitnessMemory) -> Void
         var startWitnessThreads: @Sendable () throws -> WitnessThreads
-        /// Tells the other nodes if the daemon crashes; `nil` if there is no such process.
-        var exitNotifier: ExitNotifier?
         /// Called when the links have been closed. No other callback follows.
         var stopped: @Sendable () -> Void
     }

@@ -125,7 +125,6 @@ final class MessagingDriver {
         do throws(TransportFailure) {
             transport = try openTransport(settings)
             addressWatch.watch(settings)
-            callbacks.exitNotifier?.watch(on: loop, log: log)
             lockstep_load_bzip2()
             lockstep_load_jansson()
             // Memory is locked only now, after the transport has released what it does not need.
@@ -175,8 +174,6 @@ final class MessagingDriver {
         case .linkChanged: process(.linkChanged)
         case .matrixChanged(let matrix): callbacks.deliver(.failureDetection(.linksMeasured(matrix)))
         case .connectivityChanged(let connectivity): process(.connectivityChanged(connectivity))
-        case .daemonMissing(let node): process(.daemonMissing(node))
-        case .exitNoticeChanged(let notice): callbacks.exitNotifier?.prepare(notice)
         case .probeAnswered(let node): process(.probeAnswered(node))
         case .packetsUnreadable(let node): callbacks.deliver(.packetsUnreadable(from: node))
         case .mtuChanged(let bytes): log.debug("packets of up to \(bytes) bytes are sent without fragmentation")
@@ -355,7 +352,6 @@ final class MessagingDriver {
         shutdown = .leaving
         loop.schedule(after: Self.flushTime) { [unowned self] in
             transport?.abandon()
-            callbacks.exitNotifier?.prepare(.empty)  // The leave message has told the other nodes.
             callbacks.stopped()
             loop.stop()
         }
@@ -520,7 +516,6 @@ extension MessagingDriver {
             return transport.reconfigure(changed)
         }
         transport.close()
-        callbacks.exitNotifier?.prepare(.empty)
         callbacks.deliver(.failureDetection(.linksMeasured(LinkMatrix())))
         process(.connectivityChanged(Connectivity()))
         do { self.transport = try openTransport(changed) } catch { return [error] }

@@ -49,13 +49,6 @@ final class MessagingThreads {
         return { mailbox.post($0) }
     }
 
-    private func startExitNotifier() -> ExitNotifier? {
-        do { return try ExitNotifier() } catch {
-            log.warning("cannot start the process that reports a crash: \(error). \(ExitNotifier.consequence)")
-            return nil
-        }
-    }
-
     /// Starts the built-in messaging layer.
     func startBuiltIn(
         _ transport: TransportSettings, _ own: Mailbox<Node.Message>, ais: Mailbox<AISDriver.Message>,
@@ -82,7 +75,7 @@ final class MessagingThreads {
                 watchdog: try startWatchdog(messaging), storeWitnessMemory: { ringDisk.post(.witness($0, $1)) },
                 startWitnessThreads: { [log, directory = settings.directory] in
                     try WitnessThreads(directory: directory, log: log, messaging: messaging)
-                }, exitNotifier: transport.datagrams == nil ? startExitNotifier() : nil,
+                },
                 stopped: { own.post(.messagingStopped) }))
         return MessagingHandle(
             start: { messaging.post(.start(transport)) }, send: { messaging.post(.requests($0)) },

@@ -8,7 +8,7 @@ package struct DaemonFailure: Error, Sendable, Equatable, CustomStringConvertibl
         case unavailable = 69
         case system = 71
         case configuration = 78
-        /// This node was fenced, so the daemon must not be restarted automatically. Pacemaker's CRM_EX_FATAL.
+        /// This node was fenced or must be, so the daemon must not be restarted automatically. Pacemaker's CRM_EX_FATAL.
         case fenced = 100
     }
 

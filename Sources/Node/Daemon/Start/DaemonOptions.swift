@@ -11,8 +11,6 @@ package struct DaemonOptions: Sendable, Equatable {
         case help(String)
         /// Run as the scheduler worker. Only the daemon itself uses this mode.
         case schedulerWorker
-        /// Wait for the daemon to exit, and tell the other nodes. Only the daemon itself uses this mode.
-        case exitNotifier
         /// Run health checks. Only the daemon itself uses this mode.
         case checkWorker
     }
@@ -43,10 +41,8 @@ package struct DaemonOptions: Sendable, Equatable {
             worker = WorkerFiles(arguments: arguments.dropFirst())
             return
         }
-        if let helper = [[Self.exitNotifierArgument]: Mode.exitNotifier, [Self.checkWorkerArgument]: .checkWorker][
-            arguments]
-        {
-            mode = helper
+        if arguments == [Self.checkWorkerArgument] {
+            mode = .checkWorker
             return
         }
         do {
@@ -68,8 +64,6 @@ package struct DaemonOptions: Sendable, Equatable {
 
     /// The argument that makes the program a scheduler worker.
     package static let schedulerWorkerArgument = "scheduler-worker"
-    /// The argument that makes the program an exit notifier.
-    static let exitNotifierArgument = "exit-notifier"
     /// The argument that makes the program a check worker.
     static let checkWorkerArgument = "check-worker"
 }

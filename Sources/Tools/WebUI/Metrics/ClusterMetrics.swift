@@ -2,6 +2,7 @@ internal import APIMessages
 internal import Basics
 internal import CIBReading
 internal import CRMCommands
+internal import CorosyncConf
 internal import Incidents
 internal import JSONText
 internal import NetworkConditions
@@ -23,6 +24,7 @@ struct ClusterMetrics {
     let fencing: [FencingReadiness]
     /// The daemon's own status, or `nil` if it is unavailable.
     let activity: NodeStatus?
+    var directory = NodeDirectory(root: nil)
     var databases: [DatabaseOverview] = []
     var network = NetworkMap()
 
@@ -194,6 +196,13 @@ struct ClusterMetrics {
         }
         metrics.begin(.cibWritable)
         for node in online { metrics.add(["node": node], !activity.diskFailures.contains { $0.node == node }) }
+        metrics.begin(.lastCrash)
+        for (node, defects) in activity.defects.sorted(by: { $0.key < $1.key }) {
+            for case (let process, let time?, let report) in [
+                ("daemon", defects.daemonCrashTime, directory.daemonCrashReport),
+                ("scheduler", defects.schedulerCrashTime, directory.schedulerCrashReport),
+            ] { metrics.add(["node": node, "process": process, "report": report], Double(time)) }
+        }
     }
 
     // MARK: Messaging

@@ -25,6 +25,7 @@ package enum Metric: String, CaseIterable {
     case lastFencing = "lockstep_fencing_last_timestamp_seconds"
     case witnessHealthy = "lockstep_witness_healthy"
     case cibWritable = "lockstep_cib_writable"
+    case lastCrash = "lockstep_crash_last_timestamp_seconds"
     case networkFaults = "lockstep_network_faults"
     case pathRelayed = "lockstep_path_relayed"
     case linkUp = "lockstep_link_up"
@@ -103,6 +104,11 @@ package enum Metric: String, CaseIterable {
         case .witnessHealthy:
             (["node"], "Whether an online node can rely on the witness and its watchdog; absent without a witness")
         case .cibWritable: (["node"], "Whether an online node can write the CIB to its disk")
+        case .lastCrash:
+            (
+                ["node", "process", "report"],
+                "Time at which an online node's daemon or scheduler last crashed, in seconds since 1970; absent once the report has been deleted"
+            )
         case .networkFaults:
             ([], "Number of network faults between running nodes; absent if the transport has no link matrix")
         case .pathRelayed: (["peer"], "Whether this node reaches the peer through a relay")

@@ -76,7 +76,7 @@ private struct Places {
                 self.isReachable[index] = isReachable
                 if !isReachable { losses += 1 }
             case .oldLinksUnneeded: outgrown[index] += 1
-            case .deliver, .linkChanged, .mtuChanged, .report, .complain, .probeAnswered, .daemonExited, .forward,
+            case .deliver, .linkChanged, .mtuChanged, .report, .complain, .probeAnswered, .forward,
                 .matrixChanged, .connectivityChanged:
                 break
             }

@@ -46,25 +46,6 @@ import Testing
         #expect(wire.delivered[1] == [[2]])
     }
 
-    @Test func exitNoticeCountsOnlyForTheCurrentRunOfTheDaemon() throws {
-        var wire = SimulatedWire()
-        func effects(of notice: [UInt8]) -> [KronosnetProtocol.Effect] {
-            var effects: [KronosnetProtocol.Effect] = []
-            let now = wire.now
-            notice.withUnsafeBytes {
-                _ = wire.nodes[1].receive($0, datagram: $0, from: source, now: now, into: &effects)
-            }
-            return effects
-        }
-        restart(&wire, lap: 100)
-        let notice = try #require(wire.nodes[0].exitNotice)
-        #expect(effects(of: notice) == [.daemonExited(NodeID(1))])
-        restart(&wire, lap: 7)
-        #expect(effects(of: notice).isEmpty)
-        restart(&wire, lap: nil)
-        #expect(effects(of: notice).isEmpty)
-    }
-
     @Test func packetsFromBeforeSequenceWraparoundCannotBeReplayed() {
         var wire = SimulatedWire()
         restart(&wire, lap: .max)

@@ -122,7 +122,7 @@ struct SimulatedWire {
                 forwarded.append(bytes)
                 carry(bytes, from: index, over: link, silent: silent)
             case .deliver(let packet): delivered[index].append(packet)
-            case .reachabilityChanged, .daemonExited, .linkChanged, .oldLinksUnneeded, .mtuChanged, .report, .complain,
+            case .reachabilityChanged, .linkChanged, .oldLinksUnneeded, .mtuChanged, .report, .complain,
                 .probeAnswered, .matrixChanged, .connectivityChanged:
                 events[index].append(effect)
             }

@@ -85,16 +85,10 @@ import Testing
     }
 
     /// Found by chaos: node 2 died and was back at once. Node 3 had given it up, and was left out and fenced for that.
-    @Test(arguments: [true, false]) func failureReportFromARestartedNodeDoesNotExcludeAHealthyMember(isMissed: Bool) {
+    @Test func failureReportFromARestartedNodeDoesNotExcludeAHealthyMember() {
         var gathering = gathering(reaching: [2, 3, 4])
-        var words = [join(of: 3, failed: [2]), join(of: 2, failed: [3])]
-        if isMissed {
-            gathering.recordDaemonMissing(of: NodeID(2))
-        } else {
-            let first = JoinMessage(
-                sender: NodeID(2), processors: NodeSet([NodeID(2)]), failed: NodeSet(), ringSequence: 8)
-            words.insert(first, at: 0)
-        }
+        let first = JoinMessage(sender: NodeID(2), processors: NodeSet([NodeID(2)]), failed: NodeSet(), ringSequence: 8)
+        let words = [first, join(of: 3, failed: [2]), join(of: 2, failed: [3])]
         let all = gathering.processors
         for word in words { _ = gathering.apply(word, node: NodeID(1), members: all, silentSince: moment) }
         #expect(gathering.failed == NodeSet([NodeID(2)]))

@@ -49,7 +49,7 @@ import Totem
     }
 
     @Test(arguments: sweep(UInt64(1)...10))
-    func joiningNodeDoesNotWaitForMemberThatCrashesDuringTheJoin(seed: UInt64) {
+    func joiningNodeWaitsOnlyForTheRestartOfAMemberThatCrashesDuringTheJoin(seed: UInt64) {
         var network = RingNetwork(nodeCount: 5, seed: seed)
         for id in network.ids where id != Self.two { network.start(id) }
         network.run(for: .seconds(3)) { $0.hasConverged }
@@ -57,11 +57,8 @@ import Totem
         network.start(Self.two)
         network.run(for: .milliseconds(Int64(seed) * 15))
         network.crash(NodeID(4))
-        network.run(for: .milliseconds(5))
-        for _ in 0..<5 {
-            network.sendExitNotice(NodeID(4))
-            network.run(for: .milliseconds(30))
-        }
+        network.run(for: .milliseconds(155))
+        network.start(NodeID(4))
         let time = network.run(for: .seconds(5)) { $0.hasConverged }
         #expect(time <= .milliseconds(900), "took \(time)")
     }
@@ -135,28 +132,15 @@ import Totem
         #expect(time >= .milliseconds(2190) && time <= .milliseconds(2350), "took \(time)")
     }
 
-    @Test(arguments: [2, 5])
-    func memberWhoseHostSendsAnExitNoticeIsDroppedImmediately(count: Int) {
+    @Test(arguments: sweep([3, 2, 5]), sweep([100, 900, 1500]))
+    func noRingFormsWithoutADaemonThatIsRestartedInTime(count: Int, milliseconds: Int) {
         var network = converged(count)
         network.crash(Self.two)
-        network.run(for: .milliseconds(5))
-        network.sendExitNotice(Self.two)
-        let time = network.run(for: .seconds(5)) { $0.hasConverged }
-        #expect(time <= .milliseconds(100), "took \(time)")
-        // With more nodes, another one's conclusion may be learned first.
-        let departure = network.departures(of: Self.one).last
-        #expect(departure?.node == Self.two)
-        if count == 2 { #expect(departure?.cause == .daemonGone) }
-    }
-
-    @Test func replayedExitNoticeOnlyCausesNewRingWithTheSameMembers() {
-        var network = converged(3)
-        let before = network.ring(Self.one)?.ring
-        network.sendExitNotice(Self.two)
-        network.run(for: .seconds(2))
+        network.run(for: .milliseconds(milliseconds))
+        network.start(Self.two)
+        network.run(for: .seconds(3))
         network.expectConverged()
-        #expect(network.ring(Self.one)?.ring != before)
-        #expect(network.departures(of: Self.one).isEmpty)
+        #expect(network.departures(of: Self.one) == [Departure(Self.two, .restartedOrMerged)])
     }
 
     @Test(arguments: sweep([2, 3]), sweep([1, 2]))

@@ -172,7 +172,6 @@ import Testing
             RingReport.ringInstalled(installed, departures: [Departure(Self.peer, .unreachable)], interruption: .zero)
                 .description
                 == "Ring 1.10 installed, members: 1, left: 2 (all links to it are down)")
-        #expect(GatherReason.daemonGone(Self.peer).description == "the daemon on node 2 is no longer running")
         #expect(
             RingReport.tokenLate(by: .milliseconds(750), limit: .seconds(1)).description
                 == "Token has not been received in 750 ms; the token timeout is 1000 ms")

@@ -85,15 +85,11 @@ import Transport
     private final class Witness {
         var packets: [[UInt8]] = []
         var reachable: [NodeID: Bool] = [:]
-        var withoutDaemon: Set<NodeID> = []
-        var exitNotice = ExitNotice.empty
         var unreadable: Set<NodeID> = []
         func take(_ event: TransportEvent) {
             switch event {
             case .packetReceived(let packet): packets.append(Array(packet.dropFirst(13)))
             case .reachabilityChanged(let node, let isReachable): reachable[node] = isReachable
-            case .daemonMissing(let node): withoutDaemon.insert(node)
-            case .exitNoticeChanged(let notice): exitNotice = notice
             case .packetsUnreadable(let node): unreadable.insert(node)
             case .packetsPaused, .linkChanged, .mtuChanged, .reported, .probeAnswered, .matrixChanged,
                 .connectivityChanged:
@@ -156,12 +152,6 @@ import Transport
         loop.schedule(after: .milliseconds(20)) { first.send(packet([4]), to: NodeID(2)) }
         run { one.reachable[NodeID(2)] == false }
         #expect(one.reachable[NodeID(2)] == false)
-        #expect(one.withoutDaemon.isEmpty, "a firewall could have sent the same ICMP errors")
-        try ExitNotice(bytes: two.exitNotice.bytes).send()
-        if kinds == (.ours, .ours) {
-            run { !one.withoutDaemon.isEmpty }
-            #expect(one.withoutDaemon == [NodeID(2)])
-        }
         // Libknet reports the node first, and notes the link's state a little later.
         run { first.observeLinks().map(\.isConnected) == [false] }
         #expect(first.observeLinks().map(\.isConnected) == [false])
@@ -269,7 +259,6 @@ import Transport
                 exchange("node \(node) has read the change")
             }
         }
-        #expect(one.withoutDaemon.isEmpty && two.withoutDaemon.isEmpty)
         #expect(one.reachable == [NodeID(2): true])
         #expect(two.reachable == [NodeID(1): true])
     }

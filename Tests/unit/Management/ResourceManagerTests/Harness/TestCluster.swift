@@ -440,7 +440,8 @@ final class TestCluster {
         case .watchResource(let watch): nodes[index].watched.insert(watch.resource)
         case .stopLockHolders: schedule(lockHolderDelay[number] ?? .zero, number, .lockHoldersStopped)
         case .unwatchResource(let resource): nodes[index].watched.remove(resource)
-        case .messaging(.reportFailure), .messaging(.witness), .messaging(.resourceCount), .configureUnit,
+        case .messaging(.reportFailure), .messaging(.witness), .messaging(.resourceCount),
+            .messaging(.cancelWaitForAll), .configureUnit,
             .watchLinks:
             break
         case .computeSchedule(let id, let snapshot, let time):

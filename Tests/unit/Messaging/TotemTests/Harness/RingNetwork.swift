@@ -106,13 +106,6 @@ struct RingNetwork {
         observeLinks()
     }
 
-    mutating func crashDaemon(_ id: NodeID) {
-        crash(id)
-        for other in ids where other != id {
-            for time in [1, 21, 101] { schedule(.event(.daemonMissing(id)), on: other, after: .milliseconds(time)) }
-        }
-    }
-
     mutating func leave(_ id: NodeID) {
         apply(.leaveRequested, to: id)
         crash(id)
@@ -150,11 +143,6 @@ struct RingNetwork {
     /// The links say that a node is gone, which it is not.
     mutating func loseSight(of id: NodeID) {
         for other in ids where other != id { apply(.reachabilityChanged(id, isReachable: false), to: other) }
-    }
-
-    /// The host of a node tells all others that its daemon has exited.
-    mutating func sendExitNotice(_ id: NodeID) {
-        for other in ids where other != id { apply(.daemonMissing(id), to: other) }
     }
 
     /// All members that left a node's rings, with the causes.

@@ -7,7 +7,7 @@ import Totem
 ///
 /// - `nodes 3`: sets the number of nodes, and must come first
 /// - `start`, `start n1 n2`: powers nodes on
-/// - `kill n2`, `crash n2`, `leave n2`: the node loses power, its daemon dies, or it leaves cleanly
+/// - `kill n2`, `leave n2`: the node loses power, or leaves cleanly
 /// - `cut n1 | n2 n3`, `cut n1 - n2`, `heal`: partitions the network, cuts one link, or repairs the network
 /// - `pause n2 for 3 s`: suspends the node
 /// - `lose 5 %`: sets the packet loss from now on
@@ -59,7 +59,6 @@ struct RingTranscript {
             network = RingNetwork(nodeCount: count, seed: 1)
         case "start": for node in nodes.isEmpty ? network.ids : nodes { network.start(node) }
         case "kill": for node in nodes { network.crash(node) }
-        case "crash": for node in nodes { network.crashDaemon(node) }
         case "leave": for node in nodes { network.leave(node) }
         case "cut" where words.contains("-") && nodes.count == 2: network.cut(nodes[0], nodes[1])
         case "cut":
