@@ -50,15 +50,18 @@ class Node:
             return self.network and os.path.samefile(f"/proc/{pid}/ns/net", self.network.namespace_path(self.name))
 
     def kill(self):
-        """Kills every process of the node. Its network stack stays up, and without a cgroup, lockstep-exit gets to tell the other nodes."""
+        """Kills every process of the node, as a loss of power would, but its network stack stays up."""
         if self.group:
             self.group.kill()
             return
-        while pids := [pid for pid in self.pids() if read_file(f"/proc/{pid}/comm").strip() != "lockstep-exit"]:
+        while pids := self.pids():
             send_signal(pids, signal.SIGKILL)
             # Corosync leaves files in shared memory; its flight recorder alone takes 8 MB.
             if leftovers := [path for pid in pids for path in glob.glob(f"/dev/shm/qb*-{pid}-*") if re.match(rf".*/qb(-corosync)?-{pid}-", path)]:
                 run("rm", "-rf", *leftovers)
+        # It is in memory on a real node, and would tell the next daemon that this one has crashed.
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(f"{self.directory}/run/actions/daemon.memory")
 
 
 class Container(Node):

@@ -2,27 +2,15 @@
 import re
 import signal
 
-from harness import final_check
+from harness.crashes import REPORT, crash
 from harness.lab import eventually
 
-# Sends a signal to the thread that has a name.
-SIGNAL_THREAD = """python3 -c 'import ctypes, glob
-path = next(path for path in glob.glob("/proc/[0-9]*/task/*/comm") if open(path).read() == "{name}\\n").split("/")
-ctypes.CDLL(None).tgkill(int(path[2]), int(path[4]), {number})'"""
-REPORT = "/var/lib/lockstep/crash-daemon.txt"
 
-
-def crash(host, thread, number=signal.SIGILL):
-    final_check.expect(rf'thread "{thread}" crashed with {number.name}|status=\d+/{number.name[3:]}')
-    host.sh(SIGNAL_THREAD.format(name=thread, number=int(number)))
-
-
-def test_crashed_node_is_fenced_and_keeps_the_report(pair):
+def test_node_whose_daemon_is_not_restarted_is_fenced_and_keeps_the_report(pair):
     n2 = pair.hosts[1]
-    # A daemon that restarts at once may rejoin before it is fenced.
     n2.write("/run/systemd/system/lockstepd.service.d/test.conf", "[Service]\nRestart=no\n")
     n2.sh("systemctl daemon-reload")
-    crash(n2, "manager")
+    crash(n2)
     eventually(lambda: pair.fenced() == ["n2"], "n2 to be fenced")
     eventually(lambda: n2.is_up() and "lockstepd crashed on n2" in n2.run("crm", "status").stdout, "the warning")
     report = n2.sh(f"cat {REPORT}")
@@ -42,11 +30,11 @@ def test_scheduler_crash_is_reported_and_a_stuck_disk_does_not_keep_the_daemon_a
     lab.configure("property stonith-enabled=false")
     daemon = n1.sh("systemctl show --property MainPID --value lockstepd").strip()
     # Administrators send this signal to Pacemaker, and it is not a crash.
-    crash(n1, "manager", signal.SIGTRAP)
-    crash(n1, "lockstep-sched", signal.SIGSEGV)
+    crash(n1, number=signal.SIGTRAP)
+    crash(n1, process="lockstep-sched", thread="lockstep-sched", number=signal.SIGSEGV)
     eventually(lambda: "The scheduler crashed on n1" in n1.sh("crm status"), "the warning")
     assert "Backtrace:" in n1.sh("cat /var/log/lockstep/lockstep.log")
     n1.sh(f"kill -0 {daemon}; mkfifo {REPORT}")  # Opening it blocks.
-    crash(n1, "manager")
+    crash(n1)
     eventually(lambda: "status=4/ILL" in n1.run("journalctl", "--unit=lockstepd").stdout, "the daemon to die", seconds=20)
     eventually(lambda: n1.status().find("nodes/node[@online='true']") is not None, "the next daemon to start", seconds=20)
