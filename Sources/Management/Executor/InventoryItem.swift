@@ -52,6 +52,9 @@ struct InventoryItem: Sendable, Equatable {
     /// Whether a stop is due before the resource may start again.
     var needsStop: Bool { mayBeActive || hold == .suspected && !endsWithDaemon }
 
+    /// Whether it has come here by a live migration, and so has the parameters that it had on the source.
+    var holdsMigratedCopy: Bool { !endsWithDaemon && hold.isHeld && migration != nil }
+
     /// The hold as history entries show it.
     var recordedHold: ResourceHold? { endsWithDaemon ? nil : hold == .started && isPromoted ? .promoted : hold }
 

@@ -178,7 +178,10 @@ package struct OperationExecutor: Sendable {
             settings.servesIPCClients ? request.operation == "stop" && request.interval == .zero : request.changesState
         if endsRecurring, !request.isServiceReload { effects += queue.cancelRecurring() }
         var alternatives: [OperationRequest] = []
-        if ["stop", "demote"].contains(request.operation) || request.isServiceReload || request.verifies == .deleted {
+        let isArrival = request.operation == "migrate_from" && inventory[request.resource]?.holdsMigratedCopy == true
+        if ["stop", "demote"].contains(request.operation) || isArrival || request.isServiceReload
+            || request.verifies == .deleted
+        {
             request = inventory[request.resource]?.restoringParameters(of: request) ?? request
             let hasSecondChoice =
                 request.operation == "stop" && inventory[request.resource]?.lastResort == .stopAsConfigured

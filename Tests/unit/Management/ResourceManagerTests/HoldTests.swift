@@ -301,6 +301,15 @@ import XMLTree
         #expect(changes(cluster).sorted() == ["n1 vm migrate_to", "n1 vm stop", "n3 vm stop"])
     }
 
+    @Test func guestWhoseParametersChangeWhileItMigratesIsStoppedWithTheOldOnes() throws {
+        let cluster = try cluster(Self.guest("vm"))
+        slowMigrations(cluster)
+        move("vm", to: "n3", cluster)
+        cluster.change([.modify(XMLElement("nvpair", ["id": "vm-s", "value": "b"]), in: .section(.resources))])
+        cluster.run(.seconds(15))
+        #expect(cluster.states["n3 vm"] == ["b"])
+    }
+
     @Test func failedMigrationIsStoppedOnItsSourceAndThenOnItsTarget() throws {
         let cluster = try cluster(Self.guest("vm"))
         slowMigrations(cluster, code: 1)
