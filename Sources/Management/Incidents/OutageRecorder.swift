@@ -81,6 +81,8 @@ package struct OutageRecorder: Sendable {
         var awaitsProbeSince: Double?
         /// Whether only an old record says that it runs, as after maintenance or a restart of the daemon.
         var isUnwatched = false
+        /// Whether it may have migrated away from `nodes`, so that a stop there interrupts nothing.
+        var mayHaveMigrated = false
     }
 
     /// How long a probe may take before the state counts as unknown.
@@ -124,7 +126,8 @@ package struct OutageRecorder: Sendable {
             let isOld = service.past == .running ? service.isUnwatched : !service.isStarting
             service = Service(
                 past: .running, nodes: nodes, needsPromotion: reading.needsPromotion, stopBegan: stopBegan,
-                isUnwatched: !reading.isMonitored && (isOld || reading.demand == .unmanaged))
+                isUnwatched: !reading.isMonitored && (isOld || reading.demand == .unmanaged),
+                mayHaveMigrated: service.mayHaveMigrated && nodes == service.nodes)
             return end(id, .runs(on: node), at: moment.now)
         }
         // A promotion that has just been asked for interrupts nothing.
@@ -231,6 +234,7 @@ package struct OutageRecorder: Sendable {
         case .stopped: new.grounds = .proved
         case .notStarted, .unmanaged, .unobserved: break
         }
+        if service.mayHaveMigrated { new.grounds = .outOfReach }
         return new
     }
 
@@ -303,6 +307,9 @@ package struct OutageRecorder: Sendable {
     package mutating func stopBegan(of id: String, on node: String, at now: Double) {
         if nodes(of: id) == [node] { services[id]?.stopBegan = now }
     }
+
+    /// Notes that the DC has requested a live migration.
+    package mutating func migrationBegan(of id: String) { services[id]?.mayHaveMigrated = true }
 
     /// Notes that a stop has succeeded.
     package mutating func stopped(_ id: String, on node: String, at now: Double) {

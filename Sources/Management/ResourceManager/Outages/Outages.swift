@@ -135,6 +135,7 @@ struct Outages: Sendable {
         case "promote":
             recorder.activationBegan(of: id)
             changed.insert(id)
+        case "migrate_to": recorder.migrationBegan(of: id)
         case "stop", "demote": recorder.stopBegan(of: id, on: cluster.name(of: order.place), at: now)
         default: break
         }
