@@ -54,6 +54,9 @@ extension ResourceManagerNode {
         guard isSettled else { return }
         let dc = membership.chooseDC(among: replica.holders)
         membership.joining.membershipSettled(holders: replica.holders, controller: dc, in: cluster)
+        if membership.joining.takeUnnoticedFencing(in: cluster), !operations.resourcesThatMayRun.isEmpty {
+            return perform(membership.refuse(.init(member: settings.member, reason: .storageFenced), in: cluster))
+        }
         shareDeletedResources()
         perform(membership.publishChanges(controller: dc, causes: detection.takeCauses(), in: cluster))
         let (effects, messages) = fencing.membershipSettled(

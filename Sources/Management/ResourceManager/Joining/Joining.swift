@@ -69,6 +69,17 @@ struct Joining: Sendable {
         memory.applyChanges(in: former, followsCrash: cluster.settings.crashReport != nil)
     }
 
+    /// Returns whether the other side has fenced this daemon since it was unfenced, and if so forgets that it was. They refuse
+    /// such a daemon themselves, unless they have all restarted, and have never met it.
+    mutating func takeUnnoticedFencing(in cluster: ClusterView) -> Bool {
+        let node = cluster.settings.node
+        guard owesReport, NodeStates.isFenced(cluster.document.nodeState(of: node)) else { return false }
+        let before = memory.own[node.stateID]?.child("transient_attributes")?.children.flatMap(\.children) ?? []
+        guard before.contains(where: { $0["name"] == "#node-unfenced" }) else { return false }
+        memory.forget(.init(node: cluster.settings.nodeName, name: "#node-unfenced", value: nil, lifetime: .reboot))
+        return true
+    }
+
     /// Takes the transient attributes of an earlier daemon, as a `node_state`, for this node's first report.
     mutating func inherit(_ state: XMLElement) { (memory.inherited, hasInherited) = (state, true) }
 

@@ -95,7 +95,7 @@ struct ClusterMembership: Sendable {
         }
     }
 
-    private mutating func refuse(_ refusal: DCElection.Refusal, in cluster: ClusterView) -> [ComponentEffect] {
+    mutating func refuse(_ refusal: DCElection.Refusal, in cluster: ClusterView) -> [ComponentEffect] {
         let (member, name) = (refusal.member, cluster.name(of: refusal.member.node))
         guard refusal.reason == .duplicateHost else {
             let text =

@@ -104,6 +104,9 @@ enum NodeStates {
         return [.replace(state, in: .section(.status), allowsCreation: true)]
     }
 
+    /// Returns whether a `node_state` is one that `fenced` has written.
+    static func isFenced(_ state: XMLElement?) -> Bool { state?["crm-debug-origin"] == "fencing_confirmed" }
+
     /// Records that a node is about to shut down. From protocol version 4 on, its `DepartureNotice` does that instead.
     static func expectedDown(_ node: NamedNode) -> [CIBOperation] {
         let state = XMLElement(
