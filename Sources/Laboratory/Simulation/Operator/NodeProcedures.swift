@@ -109,6 +109,8 @@ final class NodeProcedures {
     private func forget(_ node: Int, on local: Int, hadWitness: Bool) {
         cluster.trace(node, "has been removed from the cluster")
         hosts.retired.insert(node)
+        // guarantees.md: no member can tell a host that is off from one that has booted and is cut off.
+        if cluster.nodes[node].isUp, cluster.qnetd != nil { cluster.powerOff(node) }
         client.change(ConfigurationEdits.delete(cluster.nodes[node].id), on: local)
         client.send(.forgetFencing(node: cluster.name(node)), to: local)
         guard hadWitness else { return }
