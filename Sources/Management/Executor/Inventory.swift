@@ -78,7 +78,11 @@ package struct Inventory: Sendable, Equatable {
         }
     }
 
-    mutating func remove(_ resource: String) { items[resource] = nil }
+    /// The fence devices that count as started here, sorted. The journal has them for the successor of a daemon that
+    /// crashes: if they had to be placed anew, balancing the nodes' load could move services.
+    package var fenceDevices: [String] { items.filter { $1.agent.standard == .stonith && $1.isSteady }.keys.sorted() }
+
+    package mutating func remove(_ resource: String) { items[resource] = nil }
 
     /// Changes a resource's item, and drops it if it is no longer needed. Returns what the journal must remember.
     ///
@@ -91,9 +95,9 @@ package struct Inventory: Sendable, Equatable {
         change(&item)
         items[resource] = item.isWorthKeeping ? item : nil
         if item == old { return nil }
-        if !item.endsWithDaemon, item.needsStop {
+        if item.agent.standard == .stonith ? item.isSteady : !item.endsWithDaemon && item.needsStop {
             return .active(resource, item: item.stored(id: resource).compact())
         }
-        return old?.endsWithDaemon == false ? .stopped(resource) : nil
+        return old?.agent.isConnection == false ? .stopped(resource) : nil
     }
 }

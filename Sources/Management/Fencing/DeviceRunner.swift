@@ -19,7 +19,7 @@ struct DeviceRunner: Sendable {
     private var lastTask: UInt64 = 0
     private var hostCheck = HostCheck()
     /// The fence devices that the executor has started on this node.
-    private(set) var startedDevices: Set<String> = []
+    private(set) var startedDevices: Set<String>
 
     /// Whether a fencing action is running or waiting to run, other than the second half of a reboot.
     var isFencing: Bool { tasks.contains(where: \.isUrgent) }
@@ -35,6 +35,7 @@ struct DeviceRunner: Sendable {
 
     init(settings: FencerSettings, generator: SeededGenerator) {
         self.settings = settings
+        startedDevices = settings.startedDevices
         self.generator = generator
     }
 

@@ -27,6 +27,8 @@ package struct FencerSettings: Sendable, Equatable {
     package var extraEnvironment: [AgentInvocation.Variable]
     /// The maximum number of outcomes in the fencing history.
     package var historyLimit: Int
+    /// The fence devices that count as started from the beginning.
+    package var startedDevices: Set<String> = []
 
     package init(
         nodeName: String, directories: AgentDirectories = AgentDirectories(), root: String? = nil,

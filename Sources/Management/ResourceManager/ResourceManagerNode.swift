@@ -47,6 +47,13 @@ package struct ResourceManagerNode: Sendable {
 
     package init(settings: ManagerSettings) {
         configuration = ActiveConfiguration(settings: settings)
+        var settings = settings
+        // Fence devices end with the daemon, unless it has crashed.
+        for device in settings.executor.inventory.fenceDevices where settings.crashReport == nil {
+            settings.executor.inventory.remove(device)
+            pending.append(.noteInJournal(.stopped(device)))
+        }
+        settings.fencer.startedDevices = Set(settings.executor.inventory.fenceDevices)
         channel = GroupChannel(member: settings.member, settings: settings.replication)
         replica = CIBReplica(member: settings.member, document: CIBDocument(), storedVersion: nil)
         membership = ClusterMembership(own: settings.member)
