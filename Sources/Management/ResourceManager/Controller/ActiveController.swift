@@ -188,10 +188,14 @@ struct ActiveController: Sendable {
     }
 
     /// Asks for another scheduler run if a successful action may have made an instance fit for promotion, or a
-    /// guest free to move.
+    /// resource free to start or move.
     private mutating func noteCandidate(_ entry: InFlightActions.Entry, in context: Context) {
         // An interrupted migration is completed whatever the plan has become.
         if entry.request.operation == "migrate_from" { reasonForAnotherRun = "\(entry.resource) has migrated" }
+        // What a failed probe has said no longer counts after that stop.
+        if entry.request["CRM_meta_" + TransitionGraph.Action.cleanupMark] != nil {
+            reasonForAnotherRun = "\(entry.resource) is no longer in doubt"
+        }
         guard entry.request["CRM_meta_promoted_max"] != nil else { return }
         if entry.request.isProbe { reasonForAnotherRun = "\(entry.resource) has been probed" }
         guard ["start", "demote"].contains(entry.request.operation) else { return }
