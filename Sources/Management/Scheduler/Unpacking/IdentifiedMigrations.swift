@@ -32,7 +32,7 @@ extension ClusterReader {
         let areOnline = [source, target].allSatisfy {
             placement[$0].flags.intersection([.online, .unclean]) == .online
         }
-        guard hasSucceeded, isAwaited, areOnline else { return }
+        guard hasSucceeded, isAwaited, areOnline, unrecoveredFailure(in: arrival) == nil else { return }
         (placement[index].migrationSource, placement[index].migrationTarget) = (source, target)
         placement[index].currentRole = .started
         state.arriving.append(index)
