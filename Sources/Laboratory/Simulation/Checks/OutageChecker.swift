@@ -138,6 +138,8 @@ final class OutageChecker {
         cluster.isAgreed
             && cluster.nodes.indices.allSatisfy {
                 cluster.isAwake($0) && cluster.nodes[$0].manager?.core.status.activity == .idle
+                    && cluster.nodes[$0].manager?.core.document.version.epoch
+                        == cluster.nodes[0].manager?.core.document.version.epoch
             }
     }
 

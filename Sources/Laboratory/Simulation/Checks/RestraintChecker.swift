@@ -5,7 +5,8 @@ internal import XMLTree
 
 /// Checks that a wrong agent does not get a healthy node fenced.
 ///
-/// A failed stop justifies fencing only if the node has really run that resource, and the agent could be launched.
+/// A failed stop justifies fencing only if the node has really run that resource, and the agent could be launched. So does
+/// an action that may outlive a crashed daemon, as guarantees.md says.
 struct RestraintChecker {
     /// For each node's name, the resources whose last failed stop was no reason to fence it.
     private var harmlessFailures: [String: Set<String>] = [:]
@@ -36,7 +37,15 @@ struct RestraintChecker {
                     $0["operation"] == "stop" && !$0.isPendingOperation && $0["rc-code"] != "0"
                 }
             }.compactMap(\.id)
-            guard !failed.isEmpty, harmlessFailures[node]?.isSuperset(of: failed) == true else { continue }
+            var isInterrupted = false
+            state.forEachDescendant {
+                if $0["operation"] == "stop", $0["exit-reason"]?.hasPrefix("lockstepd ended during") == true {
+                    isInterrupted = true
+                }
+            }
+            guard !failed.isEmpty, !isInterrupted, harmlessFailures[node]?.isSuperset(of: failed) == true else {
+                continue
+            }
             let text = "\(node) is to be fenced for \(failed), which it has never run or whose agent it cannot launch"
             violations.append(Violation(.restraint, at: time, text))
         }

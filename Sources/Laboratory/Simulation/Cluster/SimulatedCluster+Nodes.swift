@@ -70,6 +70,10 @@ extension SimulatedCluster {
         guard nodes[node].isUp else { return }
         trace(node, "its daemon is gone")
         transport?.daemonStopped(node)
+        // guarantees.md: no later daemon can know that these have done nothing.
+        if let manager = nodes[node].manager, nodes[node].machine.isOn {
+            nodes[node].machine.attempted.formUnion(manager.openRuns.compactMap { manager.startsAndStops[$0] })
+        }
         nodes[node].messaging = nil
         nodes[node].manager = nil
         ais?.daemonStopped(node)

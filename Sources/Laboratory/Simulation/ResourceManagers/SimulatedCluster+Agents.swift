@@ -15,6 +15,9 @@ extension SimulatedCluster {
         nodes[node].manager?.openRuns.insert(run)
         if case .powerStatus(let target) = task { return reportPower(of: target, run, on: node) }
         var duration = generator.duration(in: .milliseconds(2)...(.milliseconds(40)))
+        if case .operation(let resource, let name, _, _) = task, ["start", "stop"].contains(name) {
+            nodes[node].manager?.startsAndStops[run] = resource
+        }
         if case .operation(let resource, let name, _, _) = task,
             let answer = wrongAnswer(to: name, of: resource, invocation, on: node)
         {
@@ -200,7 +203,7 @@ extension SimulatedCluster {
             }
             if name == "stop", ending == .exited(0) {
                 nodes[node].machine.actions.stopped(resource)
-                nodes[node].machine.attempted.remove(resource)
+                if !isOrphan { nodes[node].machine.attempted.remove(resource) }
             }
         }
         guard ending == .exited(0) else {

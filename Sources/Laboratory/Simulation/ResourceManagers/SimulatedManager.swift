@@ -7,6 +7,8 @@ internal import ResourceManager
 struct SimulatedManager {
     var core: ResourceManagerNode
     let member: GroupMember
+    /// The resource of each start or stop.
+    var startsAndStops: [AgentRun: String] = [:]
     /// A unique number for each running timer, which changes whenever the timer is restarted. An expiry event with a
     /// different number is out of date and is ignored.
     var timers: [ResourceManagerNode.Timer: UInt32] = [:]
