@@ -231,15 +231,6 @@ extension TestCluster {
         #expect(cluster[2].fencingState?.down == [NodeID(1)])
     }
 
-    private func clusterWithStorageFencing() throws -> TestCluster {
-        let cluster = try fencedCluster(3) { $0.hosts[1] = HostIdentity(machine: 1, boot: 1) }
-        let provides = XMLElement("nvpair", ["id": "p", "name": "provides", "value": "unfencing"])
-        let device = XMLElement(
-            "primitive", ["id": "fence"], children: [XMLElement("meta_attributes", ["id": "m"], children: [provides])])
-        cluster.change([.modify(device, in: .section(.resources), allowsCreation: true)])
-        return cluster
-    }
-
     @Test func nodeThatWasCutOffFromStorageIsUnfencedOnlyAfterAReboot() throws {
         let cluster = try clusterWithStorageFencing()
         cluster.setOption("no-quorum-policy", "freeze")
@@ -258,6 +249,25 @@ extension TestCluster {
         cluster.start(1)
         cluster.run()
         #expect(cluster.operations.contains { $0.hasSuffix("unfences n1") })
+    }
+
+    @Test(arguments: ["stop", "freeze"])
+    func nodeThatRestartedMembersHaveCutOffIsUnfencedOnlyIfItRunsNothing(policy: String) throws {
+        let cluster = try clusterWithStorageFencing()
+        cluster.setOption("no-quorum-policy", policy)
+        cluster.fencingCutsOff = true
+        cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
+        cluster.cut(1)
+        cluster.run()
+        for node in [2, 3] { cluster.crash(node) }
+        cluster.fenceBehavior = { _ in (0, .milliseconds(20)) }
+        for node in [2, 3] { cluster.start(node) }
+        cluster.run(.seconds(5))
+        cluster.operations = []
+        cluster.healPartition()
+        cluster.run()
+        #expect(cluster.operations.contains { $0.hasSuffix("unfences n1") } == (policy == "stop"))
+        #expect((cluster.nodes[0].exit == nil) == (policy == "stop"))
     }
 
     @Test func storageFencingReleasesResourcesButNotLocks() throws {

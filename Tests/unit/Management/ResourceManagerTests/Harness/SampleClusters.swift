@@ -1,6 +1,7 @@
 import APIMessages
 import Basics
 import CIB
+import Fencing
 import ResourceManager
 import XMLTree
 
@@ -55,5 +56,17 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
     try cluster.configure(1, fenceDevice, in: .resources)
     try cluster.addWeb(withFencing: true)
     cluster.run(.milliseconds(500))
+    return cluster
+}
+
+/// Three nodes, whose fence device only cuts them off from storage.
+func clusterWithStorageFencing() throws -> TestCluster {
+    let cluster = try fencedCluster(3) { $0.hosts[1] = HostIdentity(machine: 1, boot: 1) }
+    let provides = XMLElement("nvpair", ["id": "p", "name": "provides", "value": "unfencing"])
+    let device = XMLElement(
+        "primitive", ["id": "fence"], children: [XMLElement("meta_attributes", ["id": "m"], children: [provides])])
+    cluster.request(
+        2, .changeCIB([.modify(device, in: .section(.resources), allowsCreation: true)], expectedVersion: nil))
+    cluster.run(.seconds(1))
     return cluster
 }

@@ -82,6 +82,10 @@ final class TestCluster {
     var replication: (Int, inout ReplicationSettings) -> Void = { _, _ in }
     /// By node, the events that wait for a resource manager that hangs.
     private var backlogs: [Int: [ResourceManagerNode.Event]] = [:]
+    /// The nodes whose next daemon follows a crash.
+    private var crashed: Set<Int> = []
+    /// Whether a node of a pair that has started alone lacks quorum, as with `wait_for_all`.
+    var waitsForAll = false
     /// Whether who joins next is in the ring already.
     private var isRingFormed = false
     /// Of the watchdog that each node has, if it resets the machine when quorum is lost.
@@ -91,7 +95,7 @@ final class TestCluster {
     /// What the next daemon finds in its journal.
     var interruptedActions: [InterruptedAction] = []
     var activeInJournal: [Int: [String: String]] = [:]
-    private var memories: [Int: [JournalNote.Memory: String]] = [:]
+    private(set) var memories: [Int: [JournalNote.Memory: String]] = [:]
     /// How long a node's lock holders take to exit.
     var lockHolderDelay: [Int: Duration] = [:]
     /// Whether fence devices only take storage or network from a node, which then runs on.
@@ -177,6 +181,7 @@ final class TestCluster {
         settings.executor.interruptedActions = interruptedActions
         settings.executor.inventory = Inventory(journal: Array(activeInJournal[number, default: [:]].values))
         settings.memories = memories[number] ?? [:]
+        settings.crashReport = crashed.remove(number).map { _ in "crash.txt" }
         settings.startsInStandby = startsInStandby
         settings.processors = processors[number] ?? 2
         replication(number, &settings.replication)
@@ -197,6 +202,12 @@ final class TestCluster {
     /// The daemon dies; what it started keeps running. The group notices at once.
     func killDaemon(_ number: Int) { remove(number, reason: .processDown, machine: false) }
 
+    /// The same, but its node stays in the ring, and the next daemon knows of the crash.
+    func crashDaemon(_ number: Int) {
+        crashed.insert(number)
+        killDaemon(number)
+    }
+
     /// The resource manager stops responding; its node stays in the ring and in the group.
     func hang(_ number: Int) { backlogs[number] = [] }
 
@@ -209,6 +220,7 @@ final class TestCluster {
         let index = number - 1
         nodes[index].manager = nil
         nodes[index].timers = []
+        if machine { crashed.remove(number) }
         if machine { (nodes[index].active, activeInJournal[number], memories[number]) = ([], nil, nil) }
         bus.removeAll { $0.sender.node == nodes[index].id }
         guard let position = members.firstIndex(where: { $0.node == nodes[index].id }) else { return }
@@ -255,7 +267,8 @@ final class TestCluster {
 
     private func changeGroup(joined: [GroupMembershipChange], left: [GroupMembershipChange]) {
         members.sort()
-        changeGroup(members, joined: joined, left: left)
+        let side = (joined + left).first.map { $0.member.node == lonely } ?? false
+        changeGroup(members.filter { side || $0.node != lonely }, joined: joined, left: left)
     }
 
     private func changeGroup(
@@ -271,13 +284,15 @@ final class TestCluster {
     }
 
     private func view(of members: [GroupMember]) -> QuorumView {
-        let votes = members.count
+        let present = (members.map(\.node) + (waitsForAll ? [] : crashed.map { nodes[$0 - 1].id })).sorted()
+        let votes = present.count
         // As two_node does it: half of two is enough.
         let quorum = nodes.count <= 2 ? 1 : nodes.count / 2 + 1
         var view = QuorumView(
             isQuorate: votes >= quorum, ring: RingID(representative: members.first?.node ?? NodeID(1), sequence: ring),
-            members: members.map(\.node), votes: votes, expectedVotes: nodes.count, quorum: quorum)
+            members: present, votes: votes, expectedVotes: nodes.count, quorum: quorum)
         if votes == 1 { view.witness = loneWitnessStanding }
+        if votes == 1, waitsForAll { (view.isQuorate, view.isWaitingForAll) = (false, true) }
         if view.witness == .lost { view.isQuorate = false }
         return view
     }
@@ -440,8 +455,11 @@ final class TestCluster {
         case .watchResource(let watch): nodes[index].watched.insert(watch.resource)
         case .stopLockHolders: schedule(lockHolderDelay[number] ?? .zero, number, .lockHoldersStopped)
         case .unwatchResource(let resource): nodes[index].watched.remove(resource)
+        case .messaging(.cancelWaitForAll):
+            waitsForAll = false
+            schedule(.zero, number, .messaging(.quorumChanged(view(of: members))))
         case .messaging(.reportFailure), .messaging(.witness), .messaging(.resourceCount),
-            .messaging(.cancelWaitForAll), .configureUnit,
+            .configureUnit,
             .watchLinks:
             break
         case .computeSchedule(let id, let snapshot, let time):

@@ -1,0 +1,83 @@
+import APIMessages
+import Agents
+import Basics
+import CIB
+import Fencing
+import Testing
+import XMLTree
+
+@testable import ResourceManager
+
+/// A crash of the daemon is treated as a pause.
+@Suite struct CrashTests {
+    /// Crashes daemons, and restarts them one by one. Returns what agents have changed.
+    private func changes(afterCrashOf nodes: [Int], in cluster: TestCluster, meanwhile: () -> Void = {}) -> [String] {
+        cluster.operations = []
+        nodes.forEach(cluster.crashDaemon)
+        for node in nodes {
+            cluster.run(.seconds(2))
+            meanwhile()
+            cluster.start(node)
+        }
+        cluster.run(.seconds(30))
+        return cluster.operations.filter { !$0.hasSuffix("monitor") }
+    }
+
+    @Test(arguments: [[1], [2], [1, 2], [1, 2, 3]]) func daemonsThatReturnInTimeChangeNothing(nodes: [Int]) throws {
+        let cluster = try fencedCluster(3)
+        #expect(changes(afterCrashOf: nodes, in: cluster) == [])
+        let events = cluster.nodes[2].events.map(\.name)
+        #expect(events.count { $0 == "daemon-crashed" } == nodes.count && !events.contains("node-lost"))
+        // Only a crash that others have outlived counts towards a crash loop.
+        #expect((cluster.memories[nodes[0]]?[.crashes] == "") == (nodes.count == 3))
+    }
+
+    @Test func nodeIsFencedIfNoDaemonJoinsInTime() throws {
+        let cluster = try fencedCluster(2)
+        cluster.crashDaemon(1)
+        cluster.run(.seconds(6))
+        #expect(cluster.nodes[0].active == ["web"] && cluster[2].fencingState == nil)
+        cluster.run(.seconds(2))
+        #expect(cluster.operations.contains("n2 fences n1") && cluster.nodes[1].active == ["web"])
+    }
+
+    @Test func fencingThatAClientAsksForAfterTheCrashIsCarriedOut() throws {
+        let cluster = try fencedCluster(2)
+        let changes = changes(afterCrashOf: [1], in: cluster) { cluster.request(2, .fence(node: "n1", action: .off)) }
+        #expect(changes.contains("n2 fences n1"))
+    }
+
+    @Test(arguments: [[1], [1, 2]]) func resourceDoesNotReturnToWhereItHasFailed(nodes: [Int]) throws {
+        let cluster = try fencedCluster(2)
+        cluster.behavior = { node, _, operation in node == "n1" && operation == "start" ? (1, .zero) : nil }
+        cluster.lose("web", on: 1)
+        cluster.run(.seconds(15))
+        try #require(cluster.nodes[1].active == ["web"])
+        #expect(changes(afterCrashOf: nodes, in: cluster) == [])
+    }
+
+    @Test(arguments: [[1], [1, 2, 3]]) func storageFencingRestartsNothing(nodes: [Int]) throws {
+        #expect(
+            changes(afterCrashOf: nodes, in: try clusterWithStorageFencing()).filter { !$0.contains("unfences") } == [])
+    }
+
+    @Test(arguments: [[1], [2], [1, 2]]) func remoteNodeKeepsItsResources(nodes: [Int]) throws {
+        let cluster = try TestCluster.withRemoteNode(isFenced: true)
+        cluster.run()
+        #expect(changes(afterCrashOf: nodes, in: cluster) == [])
+    }
+
+    @Test(arguments: [false, true]) func nodeThatIsAloneKeepsItsResourcesDespiteWaitForAll(isPeerDown: Bool) throws {
+        let cluster = try fencedCluster(2)
+        cluster.shutDown(2)
+        cluster.run()
+        if !isPeerDown {
+            cluster.start(2)
+            cluster.run()
+            cluster.crashDaemon(2)
+        }
+        cluster.waitsForAll = true
+        #expect(changes(afterCrashOf: [1], in: cluster) == [])
+        #expect(cluster[1].status.isQuorate == isPeerDown)
+    }
+}
