@@ -52,7 +52,11 @@ struct SchedulerTrigger: Sendable {
             delay = .armed
             return
         }
-        lastNumber &+= 1
+        // An action of this node's previous daemon must not be taken for one of the new transition.
+        repeat {
+            lastNumber &+= 1
+        } while lastNumber < Int.max
+            && context.inFlight.contains(transition: Int(lastNumber), from: context.settings.node)
         pending = PendingRun(id: ScheduleID(lastNumber))
         urgency = .none
         foundResources = []
