@@ -296,6 +296,7 @@ bench: build ## compare failover, messaging, tools and the scheduler with Pacema
 	@tools/packages bench || true
 	@Benchmarks/run
 	@Benchmarks/outages/run
+	@Benchmarks/crashes/run
 	@Benchmarks/devices/run
 	@Benchmarks/keepalived/run
 	@Benchmarks/costs/run

@@ -145,6 +145,9 @@ class Machine(Node):
                 self.expected_end = "killed"
                 self._leave("daemon killed", back_after)
                 self.signal(signal.SIGKILL)
+                # However often this is done, the next daemon must not take it for a crash loop.
+                with contextlib.suppress(FileNotFoundError):
+                    os.unlink(f"{self.directory}/run/actions/crashes.memory")
 
     def expect_stop(self, back_after):
         """Announces a clean shutdown. The daemon restarts after `back_after` seconds, or on a call to `start` if that is None."""
