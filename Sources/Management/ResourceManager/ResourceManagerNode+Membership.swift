@@ -53,10 +53,12 @@ extension ResourceManagerNode {
     mutating func settleMembership() {
         guard isSettled else { return }
         let dc = membership.chooseDC(among: replica.holders)
-        membership.joining.membershipSettled(holders: replica.holders, controller: dc, in: cluster)
         if membership.joining.takeUnnoticedFencing(in: cluster), !operations.resourcesThatMayRun.isEmpty {
             return perform(membership.refuse(.init(member: settings.member, reason: .storageFenced), in: cluster))
         }
+        let haveAllCrashed = membership.members.allSatisfy { membership.hello(of: $0.node)?.crashReport != nil }
+        membership.joining.membershipSettled(
+            holders: replica.holders, controller: dc, haveAllCrashed: haveAllCrashed, in: cluster)
         shareDeletedResources()
         perform(membership.publishChanges(controller: dc, causes: detection.takeCauses(), in: cluster))
         let (effects, messages) = fencing.membershipSettled(

@@ -6,19 +6,19 @@ import XMLTree
 /// This node's transient attributes as the journal keeps them, so that a daemon which restarts next to running resources
 /// does not lose their connectivity attributes and promotion scores.
 struct InheritedAttributes: Sendable, Equatable {
-    /// How the previous daemon has ended. Each case passes on what the one before does, and more.
-    enum Ending: Comparable {
+    /// How the previous daemon has ended.
+    enum Ending {
         /// Only the attributes of agents and administrators are passed on.
         case exit
-        /// Fail counts are kept too, or a crash would move resources back to where they have failed.
+        /// The cluster's own are passed on too. Resources would otherwise return to where they have failed, and be restarted
+        /// after another unfencing.
         case crash
-        /// The members have waited for the node, so it is still unfenced, and a request to fence it still stands.
-        case awaitedCrash
 
         fileprivate func passesOn(_ name: String) -> Bool {
-            if name == "shutdown" || name.hasPrefix(ProvidedAttributes.deletionPrefix) { return false }
-            if name.hasPrefix("#") || name == "terminate" { return self == .awaitedCrash }
-            return self >= .crash || FailureAttribute.parse(name) == nil
+            if ["shutdown", "#feature-set"].contains(name) || name.hasPrefix(ProvidedAttributes.deletionPrefix) {
+                return false
+            }
+            return self == .crash || !name.hasPrefix("#") && name != "terminate" && FailureAttribute.parse(name) == nil
         }
     }
 
@@ -67,7 +67,7 @@ struct InheritedAttributes: Sendable, Equatable {
 
     /// Returns this daemon's `node_state` with the changes that others have made to that of its predecessor.
     static func applying(changesIn former: XMLElement, to state: XMLElement, followsCrash: Bool) -> XMLElement {
-        let ending: Ending = followsCrash && former["in_ccm"] == "true" ? .awaitedCrash : .exit
+        let ending: Ending = followsCrash && former["in_ccm"] == "true" ? .crash : .exit
         // The DC puts an absent node into maintenance mode only until it returns (`HoldingRules`).
         var former = former
         former.withChild("transient_attributes") { all in
@@ -81,10 +81,9 @@ struct InheritedAttributes: Sendable, Equatable {
             for index in own.children.indices {
                 own.children[index].removeChildren { pair in
                     let name = pair["name"] ?? ""
-                    // The members know better: they may have seen a cleanup, or have declared the node lost.
-                    if FailureAttribute.parse(name) != nil { return true }
-                    return ending.passesOn(name)
-                        && (names.contains(name) || names.contains(ProvidedAttributes.deletionPrefix + name))
+                    // The members know the cluster's own attributes better: they may have cleaned up or fenced the node.
+                    return !Ending.exit.passesOn(name) || names.contains(name)
+                        || names.contains(ProvidedAttributes.deletionPrefix + name)
                 }
             }
             own.children += changed

@@ -7,7 +7,7 @@ package import Replication
 /// The startup settings of a resource manager, including its own identity and the configured nodes.
 package struct ManagerSettings: Sendable, Equatable {
     /// This daemon's node ID and process ID, which identify it in the resource managers' CPG group.
-    package var member: GroupMember
+    package let member: GroupMember
     /// This node's name. It is one of `nodes`, unless the node list does not include this node.
     package var nodeName: String
     /// Every configured node, this one included, in ascending order of id.
@@ -15,7 +15,7 @@ package struct ManagerSettings: Sendable, Equatable {
     /// `totem.cluster_name`. It becomes the `cluster-name` property if that is not set.
     package var clusterName: String?
     /// The seed for all random choices (fencing delays), so that a run can be repeated.
-    package var seed: UInt64
+    package let seed: UInt64
     package var executor: ExecutorSettings
     package var fencer: FencerSettings
     package var replication = ReplicationSettings(versions: ClusterMessage.versions)

@@ -58,12 +58,19 @@ struct Joining: Sendable {
 
     /// Notes that the members have the same CIB.
     ///
-    /// - Parameter holders: The members that had it already.
-    mutating func membershipSettled(holders: [GroupMember], controller: NodeID, in cluster: ClusterView) {
+    /// - Parameters:
+    ///   - holders: The members that had it already.
+    ///   - haveAllCrashed: Whether every member follows a crash, so that the journals are all that is known.
+    mutating func membershipSettled(
+        holders: [GroupMember], controller: NodeID, haveAllCrashed: Bool, in cluster: ClusterView
+    ) {
         recorded.formIntersection(holders)
         memory.merged(with: controller)
         // The invitation will replace the state of an earlier daemon, with all that has been set there since.
-        guard hasInherited, let former = cluster.document.nodeState(of: cluster.settings.node),
+        let unknown =
+            haveAllCrashed || memory.inherited == nil
+            ? nil : XMLElement("node_state", ["id": cluster.settings.node.stateID])
+        guard hasInherited, let former = cluster.document.nodeState(of: cluster.settings.node) ?? unknown,
             !Self.describes(.init(node: cluster.settings.node, incarnation: cluster.incarnation), cluster.document)
         else { return }
         memory.applyChanges(in: former, followsCrash: cluster.settings.crashReport != nil)
@@ -73,7 +80,9 @@ struct Joining: Sendable {
     /// such a daemon themselves, unless they have all restarted, and have never met it.
     mutating func takeUnnoticedFencing(in cluster: ClusterView) -> Bool {
         let node = cluster.settings.node
-        guard owesReport, NodeStates.isFenced(cluster.document.nodeState(of: node)) else { return false }
+        guard owesReport, memory.inherited == nil, NodeStates.isFenced(cluster.document.nodeState(of: node)) else {
+            return false
+        }
         let before = memory.own[node.stateID]?.child("transient_attributes")?.children.flatMap(\.children) ?? []
         guard before.contains(where: { $0["name"] == "#node-unfenced" }) else { return false }
         memory.forget(.init(node: cluster.settings.nodeName, name: "#node-unfenced", value: nil, lifetime: .reboot))
