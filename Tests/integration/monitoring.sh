@@ -41,8 +41,11 @@ happens() {
 }
 
 follow_guide docs/how-to/monitoring.md
+succeeds beta "pkill -KILL -x lockstepd; sleep 0.5; crm cluster start"
+wait_for 60 "the alert for a crash" returns 'ALERTS{alertname="LockstepCrashed"}'
+succeeds beta "crm_resource --wait"
 machine_off alpha
-expect_alerts FencingUntested NodeFenced NodeOffline NotPromoted ResourceDown ScrapeFailed
+expect_alerts Crashed FencingUntested NodeFenced NodeOffline NotPromoted ResourceDown ScrapeFailed
 "$bin/lockstep" __tables | in_node gamma python3 "$top/Tests/integration/programs/check-metrics.py" "$layer/usr/local/share/lockstep/monitoring" ||
     fail "the monitoring files do not match the metrics"
 echo "$count commands of docs/how-to/monitoring.md typed; the alerts and the dashboard's queries work"
