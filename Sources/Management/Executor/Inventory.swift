@@ -79,7 +79,7 @@ package struct Inventory: Sendable, Equatable {
     }
 
     /// The fence devices that count as started here, sorted. The journal has them for the successor of a daemon that
-    /// crashes: if they had to be placed anew, balancing the nodes' load could move services.
+    /// crashes: if they had to be placed again, balancing the nodes' load could move services.
     package var fenceDevices: [String] { items.filter { $1.agent.standard == .stonith && $1.isSteady }.keys.sorted() }
 
     package mutating func remove(_ resource: String) { items[resource] = nil }

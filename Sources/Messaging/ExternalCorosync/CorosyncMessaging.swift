@@ -178,7 +178,8 @@ package final class CorosyncMessaging {
         case .join(let group): return try connection.join(group)
         case .leave(let group): return try connection.leave(group)
         case .multicast(_, var payload): return try connection.multicast(&payload)
-        case .reportFailure, .witness, .resourceCount, .cancelWaitForAll: return .done  // Corosync has no use for these.
+        case .reportFailure, .witness, .resourceCount, .cancelWaitForAll:
+            return .done  // Corosync has no use for these.
         }
     }
 

@@ -6,7 +6,7 @@ extension SimulatedCluster {
     /// Crashes one daemon of a quiet cluster, or all, and restarts them as systemd would. No host may be fenced or reset, and
     /// no resource started or stopped. Returns `false` after a violation.
     func surviveCrash() -> Bool {
-        // Release 1.0.0 waits for nobody.
+        // Release 1.0.0 does not wait.
         guard !options.hasImpatientNodes, options.seed.isMultiple(of: 2) || options.selfTest == .restartLate else {
             return true
         }
@@ -20,6 +20,8 @@ extension SimulatedCluster {
                 }
         }
         guard advance(by: .milliseconds(100), atMost: .seconds(5), until: isQuiet), isSettled else { return true }
+        // The next daemon gets a new copy of the CIB, which would hide a difference.
+        checkReplicas()
         func record() -> [[Int]] { nodes.map { [Int($0.machine.powerCycle), $0.machine.actions.count] } }
         var generator = SeededGenerator(seed: options.seed ^ 0x6372_6173)
         let (before, victims) = (

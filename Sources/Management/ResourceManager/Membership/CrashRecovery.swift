@@ -18,7 +18,7 @@ struct CrashRecovery: Sendable {
     private(set) var report: String?
     /// What the journal has as `downNodes`.
     private var noted = ""
-    private var hasJudgedCrash = false
+    private var hasCheckedCount = false
 
     init() {}
 
@@ -62,10 +62,10 @@ struct CrashRecovery: Sendable {
 
     /// Call this when the members have the same CIB, before the DC records this daemon.
     mutating func membershipSettled(in cluster: ClusterView) -> [ComponentEffect] {
-        guard report != nil, !hasJudgedCrash else { return [] }
+        guard report != nil, !hasCheckedCount else { return [] }
         // A daemon may be alone for a moment before it finds the others.
         guard cluster.members.count > 1 || !noted.isEmpty || cluster.settings.nodes.count == 1 else { return [] }
-        hasJudgedCrash = true
+        hasCheckedCount = true
         let wasAwaited = cluster.document.nodeState(of: cluster.settings.node)?["in_ccm"] == "true"
         return wasAwaited ? [] : [.emit(.noteInJournal(.remember(.crashes, "")))]
     }

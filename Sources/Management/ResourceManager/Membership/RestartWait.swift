@@ -30,7 +30,7 @@ struct RestartWait: Sendable {
     ///
     /// - Parameter ring: The present ring, or `nil` if the time is up.
     mutating func release(in ring: QuorumView?) -> [MessagingEvent] {
-        // A partition without quorum must stop its resources without delay, and can fence nobody.
+        // A partition without quorum must stop its resources without delay, and cannot fence.
         if let ring, ring.isQuorate, !awaited.isDisjoint(with: ring.members) { return [] }
         defer { self = RestartWait() }
         return held
