@@ -62,7 +62,9 @@ extension ClusterReader {
             placement[index].flags.remove(.failed)
             placement[index].flags.insert(.unmonitored)
         }
-        if entry[UnverifiedHistory.attribute] == "true", state.resources[index].pendingNode != node {
+        // Only a node that runs a deleted resource has its parameters. Without them, a probe could find another service.
+        let canBeProbed = !state.resources[index].isDeleted || state.resources[index].activeNodes.contains(node)
+        if entry[UnverifiedHistory.attribute] == "true", canBeProbed, state.resources[index].pendingNode != node {
             state.resources[index].unverifiedNodes.insert(node)
         }
         if let role = state.targetRole(of: index),

@@ -228,6 +228,14 @@ import XMLTree
         #expect(cluster.invocations["n1 web stop"]?.timeout == .seconds(120))
     }
 
+    @Test func resourceThatWasDeletedInMaintenanceIsProbedOnlyWhereItRuns() throws {
+        let cluster = try cluster(Self.service("web"))
+        cluster.setOption("maintenance-mode", "true")
+        cluster.change([.deleteMatching(xpath: "//primitive[@id='web']")])
+        cluster.setOption("maintenance-mode", "false")
+        #expect(cluster.operations == ["n1 web monitor", "n1 web stop"])
+    }
+
     @Test func resourceCountsAsDeletedAlthoughATagStillNamesIt() throws {
         let cluster = try cluster(
             Self.service("web", operations: "<op id='t' name='stop' interval='0' timeout='120s'/>"))
