@@ -19,6 +19,11 @@ struct OutcomeTranslation {
     /// - Parameter standard: The agent's resource class, with `service` already resolved to `lsb` or `systemd`.
     init(_ outcome: AgentOutcome, of request: OperationRequest, standard: AgentStandard) {
         switch outcome.ending {
+        // With `#!/usr/bin/env python3`, a missing interpreter shows only now. A start may have done its work before such an error.
+        case .exited(127)
+        where ["monitor", "stop", "demote"].contains(request.operation)
+            && outcome.errorOutput.hasPrefix("/usr/bin/env: "):
+            self.init(.notInstalled, .notInstalled, outcome.lastErrorLine ?? "")
         case .exited(let status):
             self.init(
                 .done, Self.code(ofExit: status, request.operation, standard),

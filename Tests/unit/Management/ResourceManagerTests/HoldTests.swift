@@ -116,6 +116,14 @@ import XMLTree
         #expect(changes(cluster).filter { !$0.contains("fence") }.isEmpty)
     }
 
+    @Test func resourceWhoseInterpreterEnvCannotFindIsBlocked() throws {
+        let cluster = try cluster(Self.service("web", operations: "<op id='m' name='monitor' interval='5s'/>"))
+        cluster.agentsPrint = "/usr/bin/env: 'python2': No such file or directory\n"
+        cluster.behavior = { _, _, _ in (127, .zero) }
+        cluster.run(.seconds(10))
+        #expect(status(cluster).resources(named: "web").map(\.isBlocked) == [true] && changes(cluster).isEmpty)
+    }
+
     @Test func startThatWasPlannedBeforeAProbeMissedTheResourceWaitsForTheStop() throws {
         let cluster = try cluster(Self.service("web"))
         cluster.behavior = { node, _, operation in node == "n1" && operation == "monitor" ? (7, .zero) : nil }
