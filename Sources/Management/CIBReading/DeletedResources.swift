@@ -46,11 +46,33 @@ package struct DeletedResources: Sendable, Equatable {
         forget(where: isConfigured)
         let gone = former.primitives { !isConfigured($0.id ?? "") }
         if gone.isEmpty { return }
-        for primitive in gone {
-            let operations = ["demote", "stop"].map { former.operation($0, of: primitive) }
-            definitions[primitive.id] = XMLElement("operations", ["id": primitive.id], children: operations)
-        }
+        for primitive in gone { remember(primitive, as: primitive.id, in: former) }
         order.formUnion(StopOrder(configuration: former.configuration).part(concerning: gone.map(\.id)))
+    }
+
+    /// Remembers the primitives that have kept their IDs but have got other agents, each under its `name(of:)`.
+    package mutating func agentsChanged(from former: ConfigurationReader, to present: ConfigurationReader) {
+        var agents: [String: [String?]] = [:]
+        func agent(_ element: XMLElement) -> [String?] { [element["class"], element["provider"], element["type"]] }
+        _ = present.primitives { element in
+            agents[element.id ?? ""] = agent(element)
+            if !definitions.isEmpty { definitions[Self.name(of: element)] = nil }
+            return false
+        }
+        for primitive in former.primitives(where: { agents[$0.id ?? "", default: agent($0)] != agent($0) }) {
+            remember(primitive, as: Self.name(of: primitive.element), in: former)
+        }
+    }
+
+    /// Returns the name for the definition that a `primitive` or `lrm_resource` has with its agent. No ID looks like it.
+    package static func name(of element: XMLElement) -> String {
+        [element["class"], element["provider"], element["type"], element.id.map(baseName)].map { $0 ?? "" }.joined(
+            separator: " ")
+    }
+
+    private mutating func remember(_ primitive: ConfiguredPrimitive, as name: String, in former: ConfigurationReader) {
+        let operations = ["demote", "stop"].map { former.operation($0, of: primitive) }
+        definitions[name] = XMLElement("operations", ["id": name], children: operations)
     }
 
     /// Adds what another member remembers. This node's own definitions are kept.

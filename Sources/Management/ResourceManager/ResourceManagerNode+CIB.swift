@@ -121,7 +121,10 @@ extension ResourceManagerNode {
         perform(configuration.load(document))
         if former.child("resources") != configuration.running.plain.section(.resources) {
             let (reader, dependencies) = (cluster.reader(of: former), configuration.dependencies)
-            updateDeletedResources { $0.configurationChanged(from: reader, isConfigured: dependencies.knows) }
+            updateDeletedResources { [present = cluster.reader] in
+                $0.configurationChanged(from: reader, isConfigured: dependencies.knows)
+                $0.agentsChanged(from: reader, to: present)
+            }
         }
         evaluateRules()
         transitions.maintenance.configurationChanged(in: cluster)

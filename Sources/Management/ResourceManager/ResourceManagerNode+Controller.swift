@@ -40,6 +40,21 @@ extension ResourceManagerNode {
         control(.reconsider(reason: "\(resource) is being retried", isUrgent: false))
     }
 
+    /// The scheduler plans the stop of a resource whose agent was replaced with the settings of the new definition.
+    private func withTimeoutOfFormerAgent(_ order: ActionRequest) -> ActionRequest {
+        guard !configuration.deleted.isEmpty,
+            let history = document.history(of: order.request.resource, on: order.place),
+            let former = configuration.deleted.operations(of: DeletedResources.name(of: history))?.children.first(
+                where: { $0["name"] == order.request.operation }),
+            let timeout = former["timeout"].flatMap({ Duration(timeText: $0) })?.milliseconds,
+            timeout > order.request.timeout.milliseconds
+        else { return order }
+        var order = order
+        order.request.attributes.removeAll { $0.name == "CRM_meta_timeout" }
+        order.request.attributes.append(.init("CRM_meta_timeout", String(timeout)))
+        return order
+    }
+
     private mutating func perform(_ effect: Controller.Effect) {
         switch effect {
         case .compute(let id):
@@ -55,7 +70,7 @@ extension ResourceManagerNode {
             transitions.maintenance.annotate(&snapshot)
             if let wait = transitions.restarts.annotate(&snapshot, at: now) { emit(.arm(.restartBackoff, after: wait)) }
             emit(.computeSchedule(id, snapshot: snapshot, now: wallTime))
-        case .execute(let order): perform(transitions.sendAction(order, from: settings.node))
+        case .execute(let order): perform(transitions.sendAction(withTimeoutOfFormerAgent(order), from: settings.node))
         case .fence(let request): send(fencing.message(requesting: request, in: cluster))
         case .permitShutdown(let name):
             guard let node = cluster.node(named: name) else { return }

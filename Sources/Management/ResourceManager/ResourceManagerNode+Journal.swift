@@ -72,7 +72,9 @@ extension ResourceManagerNode {
     mutating func forgetStoppedResources() {
         guard !configuration.deleted.isEmpty else { return }
         let recorded = document.status.children.flatMap { $0.child("lrm")?.child("lrm_resources")?.children ?? [] }
-        let needed = Set((recorded.compactMap(\.id) + operations.resourcesThatMayRun).map(baseName))
+        let needed = Set(
+            (recorded.compactMap(\.id) + operations.resourcesThatMayRun).map(baseName)
+                + recorded.map(DeletedResources.name))
         updateDeletedResources { $0.forget { !needed.contains($0) } }
     }
 }

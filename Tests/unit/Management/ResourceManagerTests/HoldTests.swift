@@ -244,6 +244,14 @@ import XMLTree
         #expect(cluster.operations == ["n1 web monitor", "n1 web stop"])
     }
 
+    @Test func resourceWhoseAgentIsReplacedIsStoppedWithItsFormerTimeout() throws {
+        let cluster = try cluster(
+            Self.service("web", operations: "<op id='t' name='stop' interval='0' timeout='120s'/>"))
+        let other = try XMLElement(parsing: Self.service("web").replacing("Service", with: "Other"))
+        cluster.change([.replace(other, in: .section(.resources))])
+        #expect(cluster.invocations["n1 web stop"]?.timeout == .seconds(120))
+    }
+
     @Test func resourceCountsAsDeletedAlthoughATagStillNamesIt() throws {
         let cluster = try cluster(
             Self.service("web", operations: "<op id='t' name='stop' interval='0' timeout='120s'/>"))
