@@ -1,5 +1,6 @@
 package import Basics
 package import Replication
+internal import XMLTree
 
 /// One node's copy of the CIB, kept identical to the other members' copies by totally ordered multicast.
 ///
@@ -186,8 +187,7 @@ extension CIBReplica {
 
 extension CIBReplica {
     private mutating func change(to view: GroupView?, _ effects: inout [Effect]) {
-        let common =
-            isSynchronized && !hasMissedMessage ? transfer.view.map { ReplicaVersion.viewPrefix + "\($0.id)" } : nil
+        let common = origin
         hasMissedMessage = false
         previouslySynced = []
         let unapplied = transfer.begin(in: view).filter { $0.sender == member }.map { ReplicaMessage.change($0.update) }
@@ -199,6 +199,17 @@ extension CIBReplica {
             multicast(.copy(ownCopy(digest: common ?? document.replicaDigest)), &effects)
         }
         for lapsed in unapplied where lapsed.lifetime != .untilDelivered { refuse(lapsed, .viewEnded, &effects) }
+    }
+
+    /// What this member reports in place of a digest, which also marks its copy as that of a running cluster.
+    ///
+    /// Just after a change, a restarted daemon's copy has the same version, but no status. It must not win, even if that
+    /// daemon has been alone for a moment, or if this member has had no time to finish the membership without it.
+    private var origin: String? {
+        guard let view = transfer.view, !hasMissedMessage,
+            !document.status.children.isEmpty || isSynchronized && view.members.count > 1
+        else { return nil }
+        return ReplicaVersion.viewPrefix + "\(view.id)" + (isSynchronized ? "" : " on \(member)")
     }
 
     private func ownCopy(digest: String) -> ReplicaVersion {

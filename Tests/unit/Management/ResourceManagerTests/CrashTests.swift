@@ -32,6 +32,16 @@ import XMLTree
         #expect((cluster.memories[nodes[0]]?[.crashes] == "") == (nodes.count == 3))
     }
 
+    @Test func copyFromDiskDoesNotReplaceTheStatusJustAfterAChange() throws {
+        let cluster = try fencedCluster(3)
+        cluster.shutDown(3)
+        cluster.run()
+        cluster.setOption("cluster-delay", "61s")
+        cluster.nodes[1].reports = []
+        #expect(changes(afterCrashOf: [1], in: cluster) == [])
+        #expect(!cluster.nodes[1].reports.contains { $0.hasPrefix("replacing this node's CIB") })
+    }
+
     @Test func nodeIsFencedIfNoDaemonJoinsInTime() throws {
         let cluster = try fencedCluster(2)
         cluster.crashDaemon(1)
