@@ -131,12 +131,14 @@ def test_crash_is_reported_once_in_each_way(pair):
     assert message["subject"].endswith("lockstepd crashed on n1; no service was interrupted") and REPORT in message["text"]
 
 
-def test_only_crashes_that_the_other_node_outlives_make_a_crash_loop(pair):
+def test_only_crashes_of_a_single_node_make_a_crash_loop(pair):
     n1, n2 = pair.hosts
     add_service(pair)
     before = service(n1)
     for _ in range(5):
         survive(pair, n1, n2, number=signal.SIGKILL)
+    for host in pair.hosts * 5:
+        survive(pair, host, number=signal.SIGKILL)
     for _ in range(4):
         survive(pair, n1, number=signal.SIGKILL)
     assert service(n1) == before

@@ -165,6 +165,7 @@ struct ClusterMembership: Sendable {
                     .publish(.daemonCrashed(node: node.name, report: report)),
                     .log(.warning, "lockstepd on \(node.name) has been restarted after a crash; see \(report) there"),
                 ]
+                if node.id != cluster.settings.node { effects.append(CrashRecovery.clearCount) }
             }
             effects.append(.publish(.nodeJoined(node: node.name)))
             // A node that has just joined sends no alerts about the members that were already there.

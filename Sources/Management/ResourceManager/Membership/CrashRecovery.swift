@@ -14,6 +14,9 @@ import XMLTree
 /// Invariant: the journal lists the other nodes as down only while none of them has compared its CIB with this node's.
 /// With `wait_for_all`, they can run nothing before that (`InitialSyncGate`).
 struct CrashRecovery: Sendable {
+    /// Any daemon does this when another one crashes, because the cause is then unlikely to be its own node.
+    static var clearCount: ComponentEffect { .emit(.noteInJournal(.remember(.crashes, ""))) }
+
     /// The path of the crash report, until this daemon has joined with quorum.
     private(set) var report: String?
     /// What the journal has as `downNodes`.
@@ -67,7 +70,7 @@ struct CrashRecovery: Sendable {
         guard cluster.members.count > 1 || !noted.isEmpty || cluster.settings.nodes.count == 1 else { return [] }
         hasCheckedCount = true
         let wasAwaited = cluster.document.nodeState(of: cluster.settings.node)?["in_ccm"] == "true"
-        return wasAwaited ? [] : [.emit(.noteInJournal(.remember(.crashes, "")))]
+        return wasAwaited ? [] : [Self.clearCount]
     }
 
     /// Notes an announcement of the DC, which makes none before it has recorded the members.

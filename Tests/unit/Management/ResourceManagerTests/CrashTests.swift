@@ -28,8 +28,8 @@ import XMLTree
         #expect(changes(afterCrashOf: nodes, in: cluster) == [])
         let events = cluster.nodes[2].events.map(\.name)
         #expect(events.count { $0 == "daemon-crashed" } == nodes.count && !events.contains("node-lost"))
-        // Only a crash that others have outlived counts towards a crash loop.
-        #expect((cluster.memories[nodes[0]]?[.crashes] == "") == (nodes.count == 3))
+        // Only the crashes of a single node count towards a crash loop.
+        #expect((cluster.memories[nodes[0]]?[.crashes] == "") == (nodes.count > 1))
     }
 
     @Test func copyFromDiskDoesNotReplaceTheStatusJustAfterAChange() throws {
