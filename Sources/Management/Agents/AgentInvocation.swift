@@ -123,7 +123,7 @@ package enum JournalNote: Sendable, Equatable {
         case daemon
         /// The times of the crashes that count towards a crash loop.
         case crashes
-        /// The other nodes, while all of them are known to be down.
+        /// The absent nodes, while all of them are known to be down.
         case downNodes = "down-nodes"
     }
 }

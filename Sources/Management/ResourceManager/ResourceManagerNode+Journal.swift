@@ -31,7 +31,7 @@ extension ResourceManagerNode {
     /// Routes the steps of `CrashRecovery` that follow a membership change.
     mutating func recoverFromCrash() {
         perform(membership.crash.membershipSettled(in: cluster))
-        let down = membership.crash.downNodes(ring: quorum.view, in: cluster)
+        let down = CrashRecovery.downNodes(hellos: membership.hellos, in: cluster)
         guard !down.isEmpty else { return }
         report(.info, "continuing without \(down.map(\.name).joined(separator: ", ")), as before the crash")
         for node in down {
@@ -39,9 +39,9 @@ extension ResourceManagerNode {
             membership.nodeWasFenced(node.id)
         }
         tellReplica(.othersAreDown(isOnlyCIB))
-        change(down.flatMap(NodeStates.departed), for: .verdict)
+        if isSettledDC { change(down.flatMap(NodeStates.departed), for: .verdict) }
         quorum.endInitialWait()
-        emit(.messaging(.cancelWaitForAll))
+        if quorum.view?.isOnlyWaitingForAll == true { emit(.messaging(.cancelWaitForAll)) }
     }
 
     /// Writes this node's transient attributes to the journal if they have changed, and the CIB has all of them.

@@ -56,9 +56,8 @@ extension ResourceManagerNode {
         if membership.joining.takeUnnoticedFencing(in: cluster), !operations.resourcesThatMayRun.isEmpty {
             return perform(membership.refuse(.init(member: settings.member, reason: .storageFenced), in: cluster))
         }
-        let haveAllCrashed = membership.members.allSatisfy { membership.hello(of: $0.node)?.crashReport != nil }
         membership.joining.membershipSettled(
-            holders: replica.holders, controller: dc, haveAllCrashed: haveAllCrashed, in: cluster)
+            holders: replica.holders, controller: dc, haveAllCrashed: membership.haveAllCrashed, in: cluster)
         shareDeletedResources()
         perform(membership.publishChanges(controller: dc, causes: detection.takeCauses(), in: cluster))
         let (effects, messages) = fencing.membershipSettled(

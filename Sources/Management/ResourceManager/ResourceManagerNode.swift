@@ -81,7 +81,9 @@ package struct ResourceManagerNode: Sendable {
             perform(fencing.updateLateNodes(ring: quorum.view?.members ?? [], in: cluster))
         }
         if quorum.view?.witness != nil { sendWitnessHints() }
-        if membership.members.count == 1, !isRequest { perform(membership.crash.noteDownNodes(in: cluster)) }
+        if membership.members.count < settings.nodes.count, !isRequest {
+            perform(membership.crash.noteDownNodes(in: cluster))
+        }
         if lifecycle.phase == .leaving { advanceShutdown() }
         if fencing.hasApplications, settings.watchdog != nil { awaitWatchdogsForLocks() }
         if alerts.outages.isDue, !isRequest { updateOutages() }

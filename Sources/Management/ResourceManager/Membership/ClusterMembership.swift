@@ -62,6 +62,11 @@ struct ClusterMembership: Sendable {
 
     func hello(of node: NodeID) -> Hello? { election.hello(of: node) }
 
+    /// The `Hello` messages of all members.
+    var hellos: [Hello] { members.compactMap { hello(of: $0.node) } }
+
+    var haveAllCrashed: Bool { hellos.allSatisfy { $0.crashReport != nil } }
+
     // MARK: - Membership changes
 
     /// Handles a change in the membership of the resource managers' CPG group.
@@ -77,7 +82,7 @@ struct ClusterMembership: Sendable {
         hello.name = settings.nodeName
         hello.processors = UInt16(clamping: settings.processors)
         hello.startsInStandby = settings.startsInStandby
-        hello.crashReport = crash.report
+        (hello.crashReport, hello.downNodes) = (crash.report, crash.noted)
         return hello
     }
 

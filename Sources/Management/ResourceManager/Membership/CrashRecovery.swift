@@ -9,10 +9,10 @@ import XMLTree
 /// - It tells the members, which announce the crash.
 /// - It clears the count of crashes unless the members have been waiting for it. If all daemons have crashed, no node is to
 ///   blame, and one that was declared lost has been dealt with.
-/// - If its predecessor was the last member, it carries on without the others, although `wait_for_all` is set.
+/// - If all members have crashed, they recall which nodes were down. They neither fence those, nor wait for them.
 ///
-/// Invariant: the journal lists the other nodes as down only while none of them has compared its CIB with this node's.
-/// With `wait_for_all`, they can run nothing before that (`InitialSyncGate`).
+/// Invariant: the journal lists a node as down only while it has not been in the process group since. If all other nodes list
+/// it, it has therefore met none of them, and can have started nothing without fencing them first.
 struct CrashRecovery: Sendable {
     /// Any daemon does this when another one crashes, because the cause is then unlikely to be its own node.
     static var clearCount: ComponentEffect { .emit(.noteInJournal(.remember(.crashes, ""))) }
@@ -20,15 +20,15 @@ struct CrashRecovery: Sendable {
     /// The path of the crash report, until this daemon has joined with quorum.
     private(set) var report: String?
     /// What the journal has as `downNodes`.
-    private var noted = ""
+    private(set) var noted = ""
     private var hasCheckedCount = false
 
     init() {}
 
     init(_ settings: ManagerSettings) { (report, noted) = (settings.crashReport, settings.memories[.downNodes] ?? "") }
 
-    private static func otherNodes(in cluster: ClusterView) -> [NamedNode] {
-        cluster.settings.nodes.filter { $0.id != cluster.settings.node }
+    private static func absentNodes(in cluster: ClusterView) -> [NamedNode] {
+        cluster.settings.nodes.filter { !cluster.isMember($0.id) }
     }
 
     private static func text(_ nodes: [NamedNode]) -> String { nodes.map(\.id.description).joined(separator: " ") }
@@ -41,13 +41,17 @@ struct CrashRecovery: Sendable {
 
     /// Call this before anything of the new view is sent.
     mutating func groupChanged(in cluster: ClusterView) -> [ComponentEffect] {
-        cluster.groupMembers.count > 1 || report == nil ? note("") : []
+        let isBack = noted.split(separator: " ").contains { id in
+            cluster.groupMembers.contains { $0.node.description == id }
+        }
+        // What a daemon that has exited normally has noted may be old.
+        return isBack || report == nil && cluster.members.isEmpty ? note("") : []
     }
 
-    /// Call this after every event while this node is the only member.
+    /// Call this after every event while a node is absent.
     mutating func noteDownNodes(in cluster: ClusterView) -> [ComponentEffect] {
-        guard cluster.isSettled, cluster.isQuorate else { return [] }
-        let others = Self.otherNodes(in: cluster)
+        guard cluster.isSettled, cluster.isQuorate, report == nil else { return [] }
+        let others = Self.absentNodes(in: cluster)
         let areDown = others.allSatisfy {
             cluster.holdings[$0.name].map { $0.holdsNothing && $0.deleted.isEmpty } ?? false
         }
@@ -56,18 +60,17 @@ struct CrashRecovery: Sendable {
 
     // MARK: - After a crash
 
-    /// Returns the nodes that are still down as the predecessor knew them: all others, or none.
-    func downNodes(ring: QuorumView?, in cluster: ClusterView) -> [NamedNode] {
-        guard report != nil, let ring, ring.isOnlyWaitingForAll, ring.members.count == 1 else { return [] }
-        let others = Self.otherNodes(in: cluster)
-        return Self.text(others) == noted ? others : []
+    /// Returns the nodes that are still down as the members' predecessors knew them: all absent ones, or none.
+    static func downNodes(hellos: [Hello], in cluster: ClusterView) -> [NamedNode] {
+        let absent = absentNodes(in: cluster)
+        return hellos.allSatisfy { $0.crashReport != nil && $0.downNodes == text(absent) } ? absent : []
     }
 
     /// Call this when the members have the same CIB, before the DC records this daemon.
     mutating func membershipSettled(in cluster: ClusterView) -> [ComponentEffect] {
         guard report != nil, !hasCheckedCount else { return [] }
         // A daemon may be alone for a moment before it finds the others.
-        guard cluster.members.count > 1 || !noted.isEmpty || cluster.settings.nodes.count == 1 else { return [] }
+        guard cluster.members.count > 1 || noted == Self.text(Self.absentNodes(in: cluster)) else { return [] }
         hasCheckedCount = true
         let wasAwaited = cluster.document.nodeState(of: cluster.settings.node)?["in_ccm"] == "true"
         return wasAwaited ? [] : [Self.clearCount]

@@ -188,6 +188,7 @@ extension Hello {
             InFlightActions.Entry(try ActionRequest(from: &reader), from: try NodeID(from: &reader))
         }
         crashReport = try reader.readOptionalText()
+        if crashReport != nil { downNodes = try reader.readText() }
     }
 }
 

@@ -201,6 +201,7 @@ extension Hello {
             writer.write(entry.controller.rawValue)
         }
         writer.write(crashReport)
+        if crashReport != nil { writer.write(downNodes) }
     }
 }
 

@@ -122,6 +122,8 @@ struct Hello: Equatable {
     var details: FencingMember.Details?
     /// As in `CrashRecovery.report`. Since protocol version 4.
     var crashReport: String?
+    /// The IDs of the nodes that the journal lists as down, separated by spaces. It is sent only with `crashReport`.
+    var downNodes = ""
 }
 
 /// What a node says at the end of its shutdown. See `ShutdownSequence`.

@@ -42,6 +42,13 @@ import XMLTree
         #expect(!cluster.nodes[1].reports.contains { $0.hasPrefix("replacing this node's CIB") })
     }
 
+    @Test(arguments: [2, 3]) func nodeThatHasShutDownIsNotFencedWhenAllOthersCrash(count: Int) throws {
+        let cluster = try fencedCluster(count)
+        cluster.shutDown(count)
+        cluster.run()
+        #expect(changes(afterCrashOf: Array(1..<count), in: cluster) == [])
+    }
+
     @Test func nodeIsFencedIfNoDaemonJoinsInTime() throws {
         let cluster = try fencedCluster(2)
         cluster.crashDaemon(1)
