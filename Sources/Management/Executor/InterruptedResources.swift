@@ -12,6 +12,8 @@ struct InterruptedResources: Sendable {
     private var inDoubt: [String: [InterruptedAction]]
     /// Whether another node could take over after fencing this one. If not, a failed stop would only block the resource.
     var canBeFenced = false
+    /// How long a stop may wait until an action can no longer continue, so that the node need not be fenced.
+    var patience = Duration.zero
 
     init(_ actions: [InterruptedAction]) {
         inDoubt = Dictionary(grouping: actions, by: \.action.resource)
@@ -19,6 +21,12 @@ struct InterruptedResources: Sendable {
     }
 
     var resources: some Sequence<String> { inDoubt.keys }
+
+    /// Returns how long the stop of a resource should wait, or `nil` if that would not help.
+    func delay(ofStopping resource: String, at now: Instant) -> Duration? {
+        let end = inDoubt[resource]?.filter { $0.mayContinue(at: now) }.map(\.deadline).max()
+        return end.flatMap { canBeFenced && $0 - now < patience ? $0 - now + .milliseconds(1) : nil }
+    }
 
     /// Replaces what an agent said with the result to report. Returns `true` if that ends the doubt about the resource.
     mutating func review(

@@ -149,7 +149,11 @@ package struct OperationExecutor: Sendable {
     }
 
     /// Sets whether fencing is enabled and there is another member to do it. See `InterruptedResources`.
-    package mutating func setCanBeFenced(_ canBeFenced: Bool) { interrupted.canBeFenced = canBeFenced }
+    ///
+    /// - Parameter patience: How long a stop may wait for the timeout of an interrupted action, instead of failing.
+    package mutating func setCanBeFenced(_ canBeFenced: Bool, patience: Duration = .zero) {
+        (interrupted.canBeFenced, interrupted.patience) = (canBeFenced, patience)
+    }
 
     /// Replaces the health checks, by the ID of the primitive.
     package mutating func setHealthChecks(_ checks: [String: HealthCheck]) { health.configure(checks) }
@@ -192,6 +196,12 @@ package struct OperationExecutor: Sendable {
             // have the last word, because an objection to the old ones must not ban the node.
             alternatives = request.verifies == nil ? [original, request] : [request]
             if request.verifies != nil { request = original }
+        }
+        if request.operation == "stop", let delay = interrupted.delay(ofStopping: request.resource, at: moment.now),
+            unit(of: request.agent) == nil
+        {
+            request.attributes.insert(.init("CRM_meta_start_delay", String(delay.milliseconds)), at: 0)
+            effects.append(.log("the stop of \(request.resource) waits until its interrupted action has timed out"))
         }
         var operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
         operation.alternatives = alternatives

@@ -49,6 +49,20 @@ import XMLTree
         #expect(changes(afterCrashOf: Array(1..<count), in: cluster) == [])
     }
 
+    @Test(arguments: [[1], [1, 2]]) func interruptedStartIsWaitedOutOnlyIfAllHaveCrashed(nodes: [Int]) throws {
+        let cluster = try fencedCluster(2)
+        var actions = [
+            InterruptedAction(
+                .init(resource: "web", operation: "start"), hasSurvivors: false, deadline: cluster.now + .seconds(20))
+        ]
+        let changes = changes(afterCrashOf: nodes, in: cluster) {
+            cluster.interruptedActions = exchange(&actions, with: [])
+        }
+        #expect(
+            changes.filter { !$0.contains("unfences") } == ["n1 web stop"]
+                + (nodes == [1] ? ["n2 fences n1", "n2 web start"] : ["n1 web start"]))
+    }
+
     @Test func nodeIsFencedIfNoDaemonJoinsInTime() throws {
         let cluster = try fencedCluster(2)
         cluster.crashDaemon(1)
