@@ -156,6 +156,13 @@ final class OutageChecker {
                 isExcused = true
             }
         }
+        // guarantees.md: a resource whose agent could not be run for its probe keeps its last known state until a cleanup.
+        root.child("status")?.forEachDescendant {
+            guard $0.id == "\(resource)_last_0", ["started", "promoted"].contains($0["hold"]) else { return }
+            if $0["operation"] == "monitor", $0["op-status"] == String(ExecutionStatus.notInstalled.rawValue) {
+                isExcused = true
+            }
+        }
         definition.forEachDescendant {
             if $0["name"] == "is-managed" && $0["value"] == "false" { isExcused = true }
             if $0["name"] == "target-role" && ["Stopped", "Unpromoted"].contains($0["value"]) { isExcused = true }

@@ -97,7 +97,7 @@ private func noteGaps(_ events: [TimelineEvent], since begin: Double, _ console:
     let absences = zip(events, events.dropFirst()).filter { $1.name == "daemon-started" && $1.seconds >= begin }
     guard let (last, start) = absences.last else { return }
     console.note(
-        "this node was down for some or all of the time from \(text(last)) to \(text(start))"
+        "this node's daemon was down for some or all of the time from \(text(last)) to \(text(start))"
             + (absences.count > 1
                 ? " (and \(absences.count == 2 ? "once" : "\(absences.count - 1) times") before that)" : "")
             + "; outages in that period are unknown here, but a node that was up has them")
