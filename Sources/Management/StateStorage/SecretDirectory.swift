@@ -19,25 +19,14 @@ package struct SecretDirectory: Sendable {
 
     /// Returns a secret's value, or `nil` if there is none or it does not match its digest.
     package func value(of parameter: String, ofResource resource: String) -> String? {
-        let secret = Secret(resource: resource, parameter: parameter, value: nil, changed: WallTime(seconds: 0))
-        guard secret.isWellFormed, let value = text(file(secret)) else { return nil }
-        return md5Digest(of: Array(value.utf8)) == text(file(secret) + ".sign") ? value : nil
+        stored(parameter, ofResource: resource)?.value
     }
 
     /// Returns all secrets on disk. Deleted secrets are included, with a `nil` value.
     package func all() -> [Secret] {
         Directory.names(in: path).flatMap { resource in
-            // Ignore temporary files left by a crash.
-            Directory.names(in: "\(path)/\(resource)").filter { !$0.hasSuffix(".new") }.compactMap { name in
-                let isDigest = name.hasSuffix(".sign")
-                let parameter = isDigest ? String(name.dropLast(5)) : name
-                let file = "\(path)/\(resource)/\(name)"
-                guard let time = changeTime(file), let text = text(file), !isDigest || text == Self.deleted else {
-                    return nil
-                }
-                let secret = Secret(
-                    resource: resource, parameter: parameter, value: isDigest ? nil : text, changed: time)
-                return secret.isWellFormed ? secret : nil
+            Directory.names(in: "\(path)/\(resource)").filter { $0.hasSuffix(".sign") }.compactMap {
+                stored(String($0.dropLast(5)), ofResource: resource)
             }
         }
     }
@@ -46,7 +35,20 @@ package struct SecretDirectory: Sendable {
     package func supersedes(_ secret: Secret) -> Bool { changeTime(of: secret).map { $0 >= secret.changed } ?? false }
 
     private func changeTime(of secret: Secret) -> WallTime? {
-        changeTime(file(secret)) ?? changeTime(file(secret) + ".sign")
+        stored(secret.parameter, ofResource: secret.resource)?.changed
+    }
+
+    /// Reads a secret or its deletion. A value without a matching digest is half written, as on a full disk. It counts as
+    /// absent, so that any other node's copy replaces it.
+    private func stored(_ parameter: String, ofResource resource: String) -> Secret? {
+        let name = Secret(resource: resource, parameter: parameter, value: nil, changed: WallTime(seconds: 0))
+        guard name.isWellFormed, let digest = text(file(name) + ".sign") else { return nil }
+        let value = digest == Self.deleted ? nil : text(file(name))
+        guard digest == value.map({ md5Digest(of: Array($0.utf8)) }) ?? Self.deleted,
+            let changed = changeTime(value == nil ? file(name) + ".sign" : file(name))
+        else { return nil }
+        let secret = Secret(resource: resource, parameter: parameter, value: value, changed: changed)
+        return secret.isWellFormed ? secret : nil
     }
 
     /// Writes a secret to disk.

@@ -51,6 +51,17 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true]) func copyReplacesAHalfWrittenSecret(hasOldDigest: Bool) throws {
+        try withDirectory { directory, path in
+            try directory.store(secret("old", at: 10), isCopy: true)
+            try File.write(Array("new\n".utf8), to: path + "/d/passwd", mode: 0o600)
+            if !hasOldDigest { unlink(path + "/d/passwd.sign") }
+            #expect(directory.all() == [])
+            try directory.store(secret("new", at: 20), isCopy: true)
+            #expect(directory.value(of: "passwd", ofResource: "d") == "new")
+        }
+    }
+
     /// The clock of the node where it is changed may be behind.
     @Test func locallySetSecretWinsEvenIfTheLocalClockIsBehind() throws {
         try withDirectory { directory, _ in
