@@ -35,6 +35,7 @@ struct ChangeEffects {
             try checkNodeTypes()
             try checkReferences(in: old.root, access, remaining: references(in: new.root), before, after)
         }
+        if isFromClient { try checkNewNodes() }
         try checkNodeAttributes(before, after, isFromClient: isFromClient)
     }
 
@@ -88,6 +89,18 @@ struct ChangeEffects {
     }
 
     // MARK: - Nodes
+
+    /// The scheduler would fence a node that it has never seen, and a fence device may reach a host of that name.
+    private func checkNewNodes() throws(CIBFailure) {
+        func nodes(in cib: CIBDocument) -> Set<[String?]> {
+            let entries = (cib.section(.nodes)?.children ?? []) + cib.status.children("node_state")
+            return Set(entries.filter { $0["uname"] != nil }.map { [$0.id, $0["uname"]] })
+        }
+        guard !nodes(in: new).isSubset(of: nodes(in: old)),
+            level(of: [("configuration", nil), ("resources", nil)]) < .write
+        else { return }
+        throw refusal("add or rename a node, which requires write access to the resources")
+    }
 
     /// The scheduler would fence a member that it takes for a remote node without a connection.
     private func checkNodeTypes() throws(CIBFailure) {

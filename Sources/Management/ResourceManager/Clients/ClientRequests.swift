@@ -136,8 +136,10 @@ struct ClientRequests: Sendable {
             return [.send(.fencingRegistered(element, number: awaitMessage(for: id)))]
         case .fence(let node, let action, let isFencingTest, let timeout, let delay):
             try cluster.requireMembership()
-            // A device may be able to fence a host that is not a cluster node.
-            if fencing.fencer.devices(thatCanFence: node).isEmpty { try cluster.requireNode(node) }
+            // A device may be able to fence a host that is not a cluster node, but no ACL can grant that.
+            if access.policy.rules != nil || fencing.fencer.devices(thatCanFence: node).isEmpty {
+                try cluster.requireNode(node)
+            }
             let request = awaitFencing(
                 of: node, action, purpose: isFencingTest ? .trial : .order, timeout: timeout, delay: delay, id, access)
             return [.orderFencing(request)]

@@ -143,6 +143,20 @@ import XMLTree
         #expect(!(answers + records).contains("marker-stashed") && !records.contains("marker-password"))
     }
 
+    @Test func restrictedUserCannotFenceAHostOutsideTheCluster() throws {
+        let cluster = try cluster()
+        let device = """
+            <primitive id='f' class='stonith' type='fence_test'><instance_attributes id='f-p'>\
+            <nvpair id='f-1' name='pcmk_host_list' value='payroll'/></instance_attributes></primitive>
+            """
+        try cluster.configure(1, device, in: .resources)
+        for user in ["controller", "root"] {
+            cluster.request(1, .fence(node: "payroll", action: .off), by: ACLSubject(restricted: user, groups: []))
+            cluster.run(.seconds(2))
+            #expect(cluster.operations.contains { $0.hasSuffix("fences payroll") } == (user == "root"))
+        }
+    }
+
     @Test func evenRootCannotRunATaskWithoutARuleOrRenameANodeForRules() throws {
         let cluster = try cluster()
         for request: ClientRequest in [

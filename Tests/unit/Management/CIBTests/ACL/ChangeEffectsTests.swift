@@ -111,6 +111,15 @@ import XMLTree
         #expect(failure?.code == (writable == "//nodes" ? .forbidden : nil))
     }
 
+    @Test(arguments: [
+        "<nodes><node id='77' uname='payroll'/></nodes>", "<nodes><node id='77' uname='n1'/></nodes>",
+        "<node id='1' uname='payroll'/>",
+    ])
+    func operatorCannotNameAHostThatWouldBeFenced(edit: String) throws {
+        #expect(try apply(edit, writable: "//nodes | //status")?.description.contains("add or rename a node") == true)
+        #expect(try apply(edit, writable: "//nodes | //resources") == nil)
+    }
+
     @Test func changingASharedValueRequiresWriteAccessWhereItIsUsed() throws {
         let edit = "<nvpair id='port' value='2'/>"
         #expect(try apply(edit, writable: "//nodes")?.description.contains("id-ref") == true)
