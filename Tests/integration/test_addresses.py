@@ -1,4 +1,6 @@
 """An address that the kernel still has is not stopped, whatever Debian's agents say."""
+import re
+
 from harness.lab import SERVICE_ADDRESS, eventually
 from harness.network import add_inner_namespace
 
@@ -91,3 +93,20 @@ def test_virtual_ip_is_removed_from_an_interface_that_was_renamed(pair):
     pair.configure(f"primitive vip ocf:lockstep:VirtualIP params ip={SERVICE_ADDRESS} nic=eth1\nlocation home vip 10: n1")
     n1.sh("ip link set eth1 down; ip link set eth1 name lan; ip link set lan up; crm --wait node standby n1")
     assert [interfaces(host, SERVICE_ADDRESS) for host in pair.hosts] == [[], ["eth1"]]
+
+
+def test_agent_that_cannot_stop_without_a_carrier_is_monitored_early_only_once_it_is_back(pair):
+    n1, n2 = pair.hosts
+    n1.sh("ip link add trunk up type veth peer name switch; ip link set switch up")
+    pair.configure("primitive link ocf:heartbeat:iface-macvlan params device=trunk name=service op monitor interval=1h\n"
+                   "location home link resource-discovery=exclusive 10: n1")
+    assert pair.locations("link") == ["n1"]
+
+    def early_monitors():
+        return re.findall("running the monitor of link because (.*)", n1.run("journalctl", "--unit=lockstepd").stdout)
+
+    n1.sh("ip link set switch down; sleep 3; ip link set switch up")
+    eventually(lambda: any(reason.endswith("is back") for reason in early_monitors()), "the monitor")
+    assert early_monitors()[0].endswith("is back")
+    n1.sh("crm_resource --wait")
+    assert pair.fenced() == [] and pair.locations("link") == ["n1"]

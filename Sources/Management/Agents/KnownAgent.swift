@@ -40,6 +40,10 @@ package struct KnownAgent: Sendable {
     package private(set) var guardsPromotion = false
     /// Whether the resource is only an address. It provides no files, and moving it disturbs no service.
     package private(set) var isAddress = false
+    /// Whether the monitor may run as soon as the resource's interface goes down. Some agents cannot stop without a carrier.
+    package var followsLink: Bool { isAddress || reportsLink }
+    /// Whether the monitor only records the state of an interface in a node attribute.
+    package private(set) var reportsLink = false
     package private(set) var traps: [Trap] = []
     private var isStock = false
 
@@ -50,6 +54,7 @@ package struct KnownAgent: Sendable {
             (.ocf, "lockstep", "Container"):
             (leftovers, isRetried) = (.kept, true)
         case (.ocf, "heartbeat", "podman"): leftovers = .kept
+        case (.ocf, "heartbeat", "ethmonitor"): reportsLink = true
         case (.ocf, "lockstep", "VirtualIP"), (.ocf, "heartbeat", "IPaddr2"):
             (leftovers, isRetried, isAddress) = (.launchedEnd, true, true)
         case (.ocf, "lockstep", "PostgreSQL"):

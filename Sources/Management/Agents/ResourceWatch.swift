@@ -17,6 +17,8 @@ package struct ResourceWatch: Sendable, Equatable {
     package var affectsPromotion = false
     /// Whether a monitor may set node attributes, as far as Lockstep knows.
     package var maySetAttributes = false
+    /// As in `KnownAgent`. Otherwise, nothing is reported about an interface that is down or missing until it returns.
+    package var followsLink = false
 
     package init(
         resource: String, agentType: String, unit: String? = nil, parameters: [String: String] = [:],

@@ -538,7 +538,8 @@ extension OperationExecutor {
         var watch = ResourceWatch(resource: resource, agentType: request.agent.type)
         let known = KnownAgent(request.agent)
         watch.affectsPromotion = request["CRM_meta_master_max"] != nil && !known.guardsPromotion
-        watch.maySetAttributes = request.agent.standard == .ocf && !known.isRetried
+        watch.maySetAttributes = request.agent.standard == .ocf && !known.isRetried && !known.reportsLink
+        watch.followsLink = known.followsLink
         watch.unit = OperationInvocation(settings: settings).unit(of: request.agent)
         for parameter in metadata[request.agent]?.parameters ?? [] {
             watch.parameters[parameter.name] = parameter.defaultValue

@@ -63,6 +63,8 @@ final class KernelTableWatcher {
     private let warn: (String) -> Void
     private let report: (ResourceEvent) -> Void
     private var names: [String: [String]] = [:]
+    /// The resources that have `ResourceWatch.followsLink`.
+    private var followers: Set<String> = []
     private var states: [String: String] = [:]
     /// For each resource whose interface has gone down, the condition of that interface before.
     private var awaited: [String: LinkCondition] = [:]
@@ -84,6 +86,7 @@ final class KernelTableWatcher {
         let wanted = watch.parameters.values.compactMap(table.name(for:))
         guard !wanted.isEmpty else { return }
         names[watch.resource] = wanted
+        if watch.followsLink { followers.insert(watch.resource) }
         guard notifier == nil else { return }
         do throws(SystemCallFailure) {
             let (descriptor, readiness) = try table.openNotifier()
@@ -97,6 +100,7 @@ final class KernelTableWatcher {
 
     func unwatch(_ resource: String) {
         awaited[resource] = nil
+        followers.remove(resource)
         guard names.removeValue(forKey: resource) != nil, names.isEmpty, let descriptor = notifier.take() else {
             return
         }
@@ -124,11 +128,11 @@ final class KernelTableWatcher {
                 awaited[resource] = nil
                 report(ResourceEvent(resource, reason: "\(before.link) is back"))
             } else if let name = names.first(where: changed.contains) {
-                if table == .network, awaited[resource] == nil,
-                    case let before = LinkCondition(of: name, in: previous, watched: watched), isWorse(than: before)
-                {
-                    awaited[resource] = before
+                if table == .network, awaited[resource] == nil {
+                    awaited[resource] = names.lazy.map { LinkCondition(of: $0, in: previous, watched: watched) }
+                        .first(where: isWorse)
                 }
+                guard awaited[resource] == nil || followers.contains(resource) else { continue }
                 let gone = table == .mounts ? "was unmounted" : "was removed"
                 let reason = "\(name) \(states[name] == nil ? gone : "changed state")"
                 report(ResourceEvent(resource, reason: reason, activity: awaited[resource].map { _ in .networkChange }))

@@ -63,9 +63,8 @@ struct WatchedResources: Sendable {
     /// Returns whether an event should run the monitor. While someone else is at work, a failure would be withheld, but
     /// not the score or attribute that the monitor has changed. Such a monitor therefore waits for its interval.
     func triggersMonitor(_ event: ResourceEvent) -> Bool {
-        guard let activity = event.activity, let watch = monitored[event.resource] else { return true }
-        // For an agent such as ethmonitor, a change of the network is not a failure, but what it is there to report.
-        return !watch.affectsPromotion && !(watch.maySetAttributes && attributesMatter && activity != .networkChange)
+        guard event.activity != nil, let watch = monitored[event.resource] else { return true }
+        return !watch.affectsPromotion && !(watch.maySetAttributes && attributesMatter)
     }
 
     private static func isOn(_ watch: ResourceWatch, _ choices: [String: Bool]) -> Bool {
