@@ -174,6 +174,24 @@ def test_unit_that_starts_late_in_the_boot_causes_no_ordering_cycle_at_a_reboot(
     assert pair.fenced() == []
 
 
+def test_init_script_works_where_systemd_makes_no_unit_for_it(pair):
+    n1, n2 = pair.hosts
+    for host in pair.hosts:
+        host.write("/etc/init.d/legacy", """#!/bin/sh
+            . /lib/lsb/init-functions
+            case $1 in
+                start) start-stop-daemon --start --oknodo --background --make-pidfile --pidfile /run/legacy.pid --exec /bin/sleep -- infinity ;;
+                stop) start-stop-daemon --stop --oknodo --retry 5 --pidfile /run/legacy.pid --remove-pidfile ;;
+                status) start-stop-daemon --status --pidfile /run/legacy.pid ;;
+            esac
+            """)
+        host.sh("chmod +x /etc/init.d/legacy; rm -f /usr/lib/systemd/system-generators/systemd-sysv-generator; systemctl daemon-reload")
+    pair.configure("primitive legacy lsb:legacy op monitor interval=10s\nlocation home legacy 10: n1")
+    n1.sh("kill -0 $(cat /run/legacy.pid); crm --wait resource move legacy n2; ! [ -e /run/legacy.pid ]")
+    n2.sh("kill -0 $(cat /run/legacy.pid)")
+    assert pair.fenced() == []
+
+
 def test_crm_resource_touches_only_what_it_is_asked_to(pair):
     n1, n2 = pair.hosts
     add_unit(pair, "app.service", SLEEPER)

@@ -66,6 +66,8 @@ package struct AgentInvocation: Sendable, Equatable {
     package var unitOperation: UnitOperation?
     /// What to ask of the check worker instead of running a program. Only `timeout` applies to it.
     package var urlCheck: URLCheck?
+    /// The name of the init script that this runs, if it does.
+    package var initScript: String?
     /// Whether this is a start, stop or monitor of `ocf:lockstep:VirtualIP`, which the daemon may carry out itself.
     package var isBuiltInAddress = false
     /// What this run means for the processes of a resource, or `nil` if it is not an OCF or LSB agent's operation.

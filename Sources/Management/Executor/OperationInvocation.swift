@@ -94,10 +94,11 @@ struct OperationInvocation {
         guard let verb = known ?? (settings.servesIPCClients ? request.operation : nil) else {
             return .failure(unknown(request))
         }
-        return .success(
-            AgentInvocation(
-                executables: ["\(settings.directories.initScriptDirectory)/\(request.agent.type)"], arguments: [verb],
-                environment: AgentEnvironment(settings: settings).all, timeout: request.timeout))
+        var invocation = AgentInvocation(
+            executables: ["\(settings.directories.initScriptDirectory)/\(request.agent.type)"], arguments: [verb],
+            environment: AgentEnvironment(settings: settings).all, timeout: request.timeout)
+        invocation.initScript = request.agent.type
+        return .success(invocation)
     }
 
     private func systemd(_ request: OperationRequest) -> Result<AgentInvocation, Refusal> {

@@ -25,6 +25,18 @@ package enum LocalUnits {
         return directories.contains { directory in names.contains { File.isRegular(directory + "/" + $0) } }
     }
 
+    /// Returns the variables that an init script needs on this host.
+    ///
+    /// Debian's init-functions hand every action to systemctl, even where systemd makes no units from init scripts, as in
+    /// version 262. The generator is looked for, not its output, so that a stop goes the same way as its start.
+    package static func environment(ofInitScript script: String) -> [AgentInvocation.Variable] {
+        let unit = (script.hasSuffix(".sh") ? String(script.dropLast(3)) : script) + ".service"
+        let hasGenerator = ["/usr/lib", "/lib"].contains {
+            File.isRegular($0 + "/systemd/system-generators/systemd-sysv-generator")
+        }
+        return hasGenerator || hasFile(for: unit) ? [] : [.init("SYSTEMCTL_SKIP_REDIRECT", "1")]
+    }
+
     /// Returns a unit's state, or `nil` if systemd is not running or does not answer within 5 s.
     package static func state(of unit: String) -> UnitState? {
         guard SystemdBus.isBooted, let loop = try? EventLoop() else { return nil }

@@ -139,7 +139,7 @@ package final class InstalledAgents: AgentSource {
         _ agent: AgentReference, _ operation: String, variables: [(name: String, value: String)]
     ) -> ProgramOutput? {
         let timeout = variables.first { $0.name == "OCF_RESKEY_CRM_meta_timeout" }.flatMap { Int64($0.value) }
-        let values = variables.map { "\($0.name)=\($0.value)" }
+        var values = variables.map { "\($0.name)=\($0.value)" }
         // Init scripts call the monitor action "status".
         let verb = operation == "monitor" ? "status" : operation
         let command: (path: String, words: [String])
@@ -147,7 +147,9 @@ package final class InstalledAgents: AgentSource {
         case .ocf:
             guard let path = path(of: agent) else { return nil }
             command = (path, [operation])
-        case .lsb where agent.isWellFormed: command = ("\(directories.initScriptDirectory)/\(agent.type)", [verb])
+        case .lsb where agent.isWellFormed:
+            command = ("\(directories.initScriptDirectory)/\(agent.type)", [verb])
+            values += LocalUnits.environment(ofInitScript: agent.type).map { "\($0.name)=\($0.value)" }
         case .systemd where agent.isWellFormed:
             return operateUnit(agent.unitName, operation, timeout: .milliseconds(timeout ?? 20_000))
         default: return nil
