@@ -9,15 +9,21 @@ let crmshVersion = "5.1.0"
 
 /// Reads command-line arguments as one line of the shell's language, as crmsh does.
 ///
-/// Quotes and backslashes are interpreted, a quoted value may span several arguments, and empty arguments disappear.
-/// An argument that contains a space is taken literally.
+/// Quotes and backslashes are interpreted, and a quoted value may span several arguments. An argument that contains a
+/// space is taken literally.
+///
+/// - Throws: for an empty argument, except the value in `set NAME VALUE`. crmsh drops it, so that a command for one resource or
+///   node applies to all.
 func rereadArguments(_ words: [String]) throws(CommandFailure) -> [String] {
-    let parts = words.indices.map { index -> String in
-        let word = words[index]
+    if let index = words.indices.first(where: { words[$0].isEmpty && words[..<$0].dropLast().last != "set" }) {
+        throw .usage(
+            "the argument after \"\(words[..<index].last ?? "crm")\" is empty",
+            advice: "Nothing was changed. If it comes from a variable, check that the variable is set.")
+    }
+    let parts = words.map { word in
         // Without its inner quotes, the XPath of an ACL would silently match something else.
         let isXPath = word.hasPrefix("xpath:/")
-        let isEmptyValue = word.isEmpty && words[..<index].dropLast().last == "set"
-        return word.contains(" ") || isXPath || isEmptyValue ? shellWord(word) : word
+        return word.contains(" ") || isXPath || word.isEmpty ? shellWord(word) : word
     }
     do { return try splitLines(parts.joined(separator: " ")).flatMap { $0.words } } catch {
         throw .usage(

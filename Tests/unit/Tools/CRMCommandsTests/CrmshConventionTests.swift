@@ -12,11 +12,12 @@ import XMLTree
     private let resources = ["primitive a ocf:heartbeat:Dummy", "primitive b ocf:heartbeat:Dummy", "group g a b"]
 
     @Test func crmReparsesItsArgumentsWithShellQuotingRules() throws {
-        #expect(try rereadArguments(["a=\"1\"", "", "\n", "b='x", "y'", "\\#uname"]) == ["a=1", "b=x y", "#uname"])
+        #expect(try rereadArguments(["a=\"1\"", "\n", "b='x", "y'", "\\#uname"]) == ["a=1", "b=x y", "#uname"])
         for literal in [["a=\"it's so\""], ["xpath://*[@id='a']"], ["set", "name", ""]] {
             #expect(try rereadArguments(literal) == literal)
         }
         #expect(throws: (any Error).self) { try rereadArguments(["a=it's"]) }
+        #expect(throws: (any Error).self) { try rereadArguments(["maintenance", "on", ""]) }
     }
 
     @Test(arguments: [true, false]) func quotesInArgumentsAreStrippedOnlyWhenInvokedAsCrm(asCrmsh: Bool) throws {
