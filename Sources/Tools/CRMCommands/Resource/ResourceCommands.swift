@@ -124,8 +124,8 @@ package let resourceLevel = CommandLevel(
     ])
 
 private let targetDetails = """
-    Sets the target-role meta attribute, and removes it from the members of a group or clone. Naming a cloned resource
-    applies the command to its clone.
+    Sets the target-role meta attribute, and removes it from the members of a group or clone. A member that you have
+    stopped stays so, unless you agree or use --force. Naming a cloned resource applies the command to its clone.
       resource stop web --wait
     """
 
@@ -145,7 +145,19 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
     let obstacle = try verbs[role].flatMap { (verb) throws(CommandFailure) in
         try unmanaged(arguments.words, for: verb, session)
     }
-    try setMeta("target-role", role, session, arguments.words)
+    var kept = try session.editor.draft().stoppedMembers(of: arguments.words)
+    if role != "Stopped" {
+        kept.removeAll { id in
+            session.options.forces
+                || session.asksForConfirmation && session.console.confirms("\(id) has been stopped. Start it too?")
+        }
+    }
+    try setMeta("target-role", role, session, arguments.words, except: kept)
+    for id in kept where role != "Stopped" {
+        session.console.warning(
+            "\(id) stays stopped, with any members after it. To start it, run: \(session.programName) resource start \(id)"
+        )
+    }
     if let obstacle {
         // With `--wait`, fail, because the caller would otherwise assume that the action was completed.
         if session.options.waits { throw obstacle }
@@ -175,14 +187,8 @@ private func setManagement(_ name: String, _ value: String, _ session: Session, 
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.editor.draft().resolveTargets(ids)
     func unmanages(_ value: String) -> Bool { Bool(flagText: value) == (name == "maintenance") }
-    var kept: [String] = []
-    for id in session.options.forces && !unmanages(value) ? [] : resources {
-        try session.editor.draft().requireResource(id).forEachDescendant { group in
-            guard group.name == "group" else { return }
-            kept += group.children("primitive").filter {
-                $0.values(in: "meta_attributes").contains { $0.name == name && unmanages($0.value) }
-            }.compactMap(\.id)
-        }
+    let kept = try session.editor.draft().groupMembers(in: session.options.forces && !unmanages(value) ? [] : resources) {
+        $0.values(in: "meta_attributes").contains { $0.name == name && unmanages($0.value) }
     }
     if !session.options.forces {
         var proposal = try session.editor.draft()
@@ -258,7 +264,9 @@ package func restartResources(_ ids: [String], _ session: Session, restoresTarge
 ///
 /// - Parameter roles: The previous `target-role` of each resource and its children, or `nil` to use `Started` for all.
 private func start(_ ids: [String], _ roles: [String: String]?, _ session: Session) throws {
-    guard let roles else { return try setMeta("target-role", "Started", session, ids) }
+    guard let roles else {
+        return try setMeta("target-role", "Started", session, ids, except: session.editor.draft().stoppedMembers(of: ids))
+    }
     session.editor.invalidateCachedCIB()
     try session.editor.edit(checks: false) { draft throws(CommandFailure) in
         for id in draft.resolveTargets(ids) where roles[id] == nil {
@@ -278,6 +286,23 @@ extension ConfigurationDraft {
             try setValue(name, value, in: "meta_attributes", ofResource: id)
             try removeMetaFromChildren(try requireResource(id), name, except: kept)
         }
+    }
+
+    /// Returns the IDs of the wanted members of all groups among these resources and inside them.
+    fileprivate func groupMembers(in ids: [String], where isWanted: (XMLElement) -> Bool) -> [String] {
+        var members: [String] = []
+        for resource in ids.compactMap(resource) {
+            resource.forEachDescendant { group in
+                if group.name == "group" { members += group.children("primitive").filter(isWanted).compactMap(\.id) }
+            }
+        }
+        return members
+    }
+
+    /// Returns the group members that have been stopped by name, unless they are among `ids` themselves.
+    fileprivate func stoppedMembers(of ids: [String]) -> [String] {
+        let targets = resolveTargets(ids)
+        return groupMembers(in: targets, where: \.isSetToStopped).filter { !targets.contains($0) }
     }
 
     /// Returns whether any of the resources has `target-role=Stopped`.

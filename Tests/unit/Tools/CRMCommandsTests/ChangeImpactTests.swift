@@ -210,6 +210,19 @@ import XMLTree
         #expect(cluster.changes.isEmpty)
     }
 
+    @Test func memberThatWasStoppedByNameStartsWithItsGroupOnlyIfTheUserAgrees() throws {
+        for (line, answer, stays) in [
+            ("resource start g", nil, true), ("resource start g", "n", true), ("resource start g", "y", false),
+            ("resource start g --force", nil, false), ("resource start g web", nil, false),
+            ("resource restart g", nil, true),
+        ] {
+            let cluster = try cluster("resource stop web", "resource stop g")
+            _ = try run(line, on: cluster, input: answer.map { [$0] } ?? [], isTerminal: answer != nil)
+            let role = cluster.stored.configuration.firstDescendant(id: "web-meta_attributes-target-role")?["value"]
+            #expect((role == "Stopped") == stays, "\(line)")
+        }
+    }
+
     @Test func interruptedRestartSetsTargetRoleBackToStarted() throws {
         let cluster = try TestCluster(["primitive a ocf:heartbeat:Dummy"])
         cluster.activities = [NodeStatus(node: "n1", work: .computing)]

@@ -195,10 +195,10 @@ import XMLTree
         #expect(try run("resource move g n1 tomorrow", on: cluster).status == ExitCode.usage.rawValue)
     }
 
-    @Test func startingGroupRemovesTheTargetRoleOfItsMembers() throws {
+    @Test func startingGroupByForceRemovesTheTargetRoleOfItsMembers() throws {
         let cluster = try TestCluster(pair)
         #expect(try run("resource stop a", on: cluster).status == 0)
-        #expect(try run("resource start g", on: cluster).status == 0)
+        #expect(try run("resource start g --force", on: cluster).status == 0)
         #expect(cluster.stored.configuration.firstDescendant(id: "a")?.child("meta_attributes")?.children == [])
         #expect(
             cluster.stored.configuration.firstDescendant(id: "g-meta_attributes-target-role")?["value"] == "Started")
