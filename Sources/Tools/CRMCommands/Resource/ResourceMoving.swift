@@ -144,9 +144,13 @@ package func clearResource(_ session: Session, _ arguments: Arguments) throws {
         if arguments.has("force"), now == nil { draft.removeMoves(of: id, onNode: nil, preferencesOnly: true) }
         isInForce = draft.isChanged
     }
-    if session.servesCrmshScript { return session.confirmToScript("Removed migration constraints for \(id)") }
-    session.console.note(
-        isInForce ? "Removed migration constraints for \(id)" : "\(id) has no move or ban constraints to remove")
+    let text = isInForce ? "Removed migration constraints for \(id)" : "\(id) has no move or ban constraints to remove"
+    if session.servesCrmshScript { session.confirmToScript(text) } else { session.console.note(text) }
+    for other in try session.editor.draft().movedRelatives(of: id) {
+        session.console.note(
+            "\(other) has its own move or ban constraint. To remove it, run: \(session.programName) resource clear \(other)"
+        )
+    }
 }
 
 /// Restarts the instance of a clone or bundle on one node by banning it briefly. The other instances keep running.
@@ -246,20 +250,32 @@ extension ConfigurationDraft {
         let rules = time.map { ConfigurationReader(configuration, clock: CivilClock(now: $0, offset: 0)) }
         configuration.withChild("constraints") { constraints in
             constraints.removeChildren { element in
-                guard let id = element.id else { return false }
+                guard element.isMove, element["rsc"] == resource else { return false }
+                let rule = element.child("rule")
+                let place = element["node"] ?? rule?.child("expression")?["value"] ?? ""
                 if let rules {
-                    let place = element.child("rule")?.child("expression")?["value"] ?? ""
-                    guard let rule = element.child("rule"), !rules.passes(rule, nodeAttributes: ["#uname": place])
-                    else {
-                        return false
-                    }
+                    guard let rule, !rules.passes(rule, nodeAttributes: ["#uname": place]) else { return false }
                 }
-                if id == "cli-prefer-\(resource)" || id == "cli-standby-\(resource)" {
-                    return node == nil || preferencesOnly || element["node"] == node
-                }
-                guard !preferencesOnly else { return false }
-                return node.map { id == "cli-ban-\(resource)-on-\($0)" } ?? id.hasPrefix("cli-ban-\(resource)-on-")
+                if preferencesOnly { return element.id?.hasPrefix("cli-ban-") == false }
+                return node.map { NodeName($0).matches(place) } ?? true
             }
         }
+    }
+
+    /// Returns the other parts of a resource's group, clone or bundle that have constraints from `move` or `ban`.
+    fileprivate func movedRelatives(of id: String) -> [String] {
+        var family: Set<String?> = []
+        for top in configuration.child("resources")?.children ?? [] where top.firstDescendant(id: id) != nil {
+            top.forEachDescendant { if isResource($0) { family.insert($0.id) } }
+        }
+        let moves = configuration.child("constraints")?.children.filter(\.isMove) ?? []
+        return moves.compactMap { $0["rsc"] }.filter { $0 != id && family.contains($0) }.uniqued
+    }
+}
+
+extension XMLElement {
+    /// Whether this is a constraint that `move` or `ban` has created. The rest of its ID does not identify the resource.
+    fileprivate var isMove: Bool {
+        name == "rsc_location" && ["cli-prefer-", "cli-standby-", "cli-ban-"].contains { id?.hasPrefix($0) == true }
     }
 }

@@ -85,6 +85,17 @@ import XMLTree
         #expect(outcome.errors.contains("this cancels the pending placement of g on n2"), "\(outcome.errors)")
     }
 
+    @Test func clearGoesByResourceAndNamesWhatRemains() throws {
+        let cluster = try cluster(
+            "configure primitive g-on-ssd ocf:heartbeat:Dummy", "resource ban g-on-ssd n2", "resource ban web n2",
+            "resource move g n1 PT1H")
+        let said = try run("resource clear g n1", on: cluster).errors
+        #expect(said.contains("Removed migration constraints for g") && said.contains("crm resource clear web"))
+        #expect(try run("resource clear g", on: cluster).errors.contains("g has no move or ban"))
+        let left = cluster.stored.section(.constraints)?.children.compactMap(\.id).filter { $0.hasPrefix("cli-") }
+        #expect(left == ["cli-ban-g-on-ssd-on-n2", "cli-ban-web-on-n2"])
+    }
+
     @Test func configureLoadChangesNothingWhenTheUserDeclines() throws {
         try withDirectory { directory in
             let path = directory + "/new"
