@@ -193,14 +193,6 @@ func runValueCommand(
 }
 
 extension ConfigurationDraft {
-    /// Returns the members of a tag, or the ID itself if it is not a tag.
-    func expandTag(_ id: String) -> [String] {
-        guard resource(id) == nil, let tag = configuration.child("tags")?.children.first(where: { $0.id == id }) else {
-            return [id]
-        }
-        return tag.children("obj_ref").compactMap(\.id)
-    }
-
     /// Removes the meta attribute `name` from every resource inside `element`.
     mutating func removeMetaFromChildren(_ element: XMLElement, _ name: String, except kept: [String] = [])
         throws(CommandFailure)

@@ -45,7 +45,7 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try MoveRequest(session, arguments)
     let status = try session.cluster.status(of: session.editor.draft().base)
     guard let node = request.node else {
-        try ban(request, session)
+        try noteBan(request, from: ban(request, session), session)
         try ExpectedOutcomes.afterWaiting(session)?.requireMoved(request.resource, to: nil, from: status)
         return session.confirmToScript("Move constraint created for \(request.resource)")
     }
@@ -73,8 +73,21 @@ package func moveResource(_ session: Session, _ arguments: Arguments) throws {
     let clear = "\(session.programName) resource clear \(request.resource)"
     if let obstacle = status.nodes.first(where: { $0.name == node })?.obstacle {
         session.console.note("\(node) \(obstacle); \(request.resource) will prefer that node \(request.end): \(clear)")
-    } else {
+    } else if try session.isPacemakerTool || isPlaced(request.resource, on: node, session) {
         session.console.note("a location constraint keeps \(request.resource) on \(node) \(request.end): \(clear)")
+    } else {
+        session.console.warning("\(request.resource) will not run on \(node) for now")
+        session.console.hint("To see why, run: \(session.programName) explain \(request.resource)")
+        session.console.note("\(request.resource) will prefer \(node) \(request.end): \(clear)")
+    }
+}
+
+/// Returns whether the scheduler assigns a part of a resource to a node, with the configuration as it now is.
+private func isPlaced(_ id: String, on node: String, _ session: Session) throws -> Bool {
+    guard try session.connection().isLive else { return true }
+    let (document, parts) = (try session.connection().document(), try session.editor.draft().parts(of: [id]))
+    return schedule(try session.cluster.schedulerInput(document)).placement.contains {
+        $0.node == node && $0.role != .stopped && parts.contains($0.resource)
     }
 }
 
@@ -97,11 +110,12 @@ extension NodeCondition {
 
 package func banResource(_ session: Session, _ arguments: Arguments) throws {
     let request = try MoveRequest(session, arguments)
-    try ban(request, session)
+    try noteBan(request, from: ban(request, session), session)
     session.confirmToScript("Ban constraint created for \(request.resource)" + (request.node.map { " to \($0)" } ?? ""))
 }
 
-private func ban(_ request: MoveRequest, _ session: Session) throws {
+/// Returns the node from which the resource has been banned.
+private func ban(_ request: MoveRequest, _ session: Session) throws -> String {
     let status = try session.cluster.status(of: session.editor.draft().base)
     let present = status.places(of: request.resource).map(\.node).uniqued
     let moveSources =
@@ -127,6 +141,10 @@ private func ban(_ request: MoveRequest, _ session: Session) throws {
             advice: "To remove earlier bans, run: \(resource) clear \(request.resource). To stop it, run: "
                 + "\(resource) stop \(request.resource). To ban it anyway, use --force.")
     }
+    return node
+}
+
+private func noteBan(_ request: MoveRequest, from node: String, _ session: Session) {
     session.console.note(
         "\(request.resource) is banned from \(node) \(request.end): \(session.programName) resource clear \(request.resource)"
     )
@@ -162,14 +180,17 @@ package func restartInstance(of id: String, on node: String, _ session: Session)
         session.options.waits = before
         session.facilities.interruptions.release()
     }
-    do { try banResource(session, place) } catch {
+    func lift() throws {
+        session.editor.invalidateCachedCIB()
+        try session.editor.edit(checks: false) { $0.removeMoves(of: id, onNode: node, preferencesOnly: false) }
+    }
+    do { _ = try ban(MoveRequest(session, place), session) } catch {
         // Always remove the temporary ban, even after an error.
         session.options.waits = false
-        try? clearResource(session, place)
+        try? lift()
         throw error
     }
-    session.editor.invalidateCachedCIB()
-    try clearResource(session, place)
+    try lift()
 }
 
 extension ConfigurationDraft {

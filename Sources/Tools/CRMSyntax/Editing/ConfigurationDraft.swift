@@ -51,6 +51,14 @@ extension ConfigurationDraft {
         configuration.child("resources").flatMap { findResource(id, in: $0) }
     }
 
+    /// Returns the members of a tag, or the ID itself if it is not a tag.
+    package func expandTag(_ id: String) -> [String] {
+        guard resource(id) == nil, let tag = configuration.child("tags")?.children.first(where: { $0.id == id }) else {
+            return [id]
+        }
+        return tag.children("obj_ref").compactMap(\.id)
+    }
+
     /// Returns the ID of the top-level group or clone that contains a resource, or its own ID. Bundles do not count as
     /// containers.
     package func outermost(_ id: String) -> String {

@@ -96,6 +96,12 @@ import XMLTree
         #expect(left == ["cli-ban-g-on-ssd-on-n2", "cli-ban-web-on-n2"])
     }
 
+    @Test func moveSaysWhetherTheSchedulerFollowsIt() throws {
+        #expect(try run("resource move g n2", on: cluster()).errors.contains("keeps g on n2"))
+        let said = try run("resource move g n2", on: cluster("configure location never web -inf: n2")).errors
+        #expect(said.contains("g will not run on n2 for now") && !said.contains("keeps"), "\(said)")
+    }
+
     @Test func configureLoadChangesNothingWhenTheUserDeclines() throws {
         try withDirectory { directory in
             let path = directory + "/new"
