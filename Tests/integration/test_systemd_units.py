@@ -192,6 +192,21 @@ def test_init_script_works_where_systemd_makes_no_unit_for_it(pair):
     assert pair.fenced() == []
 
 
+def test_commands_wait_for_their_resources_and_dependents_but_not_for_others(pair):
+    n1, n2 = pair.hosts
+    add_unit(pair, "slow.service", SLEEPER + "ExecStartPre=/bin/sleep infinity\nTimeoutStartSec=1h\n")
+    add_unit(pair, "db.service", SLEEPER)
+    add_unit(pair, "web.service", SLEEPER + "ExecStartPre=/bin/sleep 2\n")
+    pair.configure("primitive db systemd:db\nprimitive web systemd:web\ncolocation with inf: web db\norder after db web\nlocation home db 10: n1")
+    before = setting(n1, "db", "MainPID")
+    n1.sh("crm configure primitive slow systemd:slow op start timeout=1h")
+    eventually(lambda: any(setting(host, "slow", "ActiveState") == "activating" for host in pair.hosts), "the slow start")
+    n1.sh("crm --timeout 60 resource restart db")
+    assert setting(n1, "db", "MainPID") not in (before, "0") and n1.is_active("web")
+    n1.sh("crm --timeout 60 --wait resource move db n2")
+    assert n2.is_active("web")
+
+
 def test_crm_resource_touches_only_what_it_is_asked_to(pair):
     n1, n2 = pair.hosts
     add_unit(pair, "app.service", SLEEPER)

@@ -141,6 +141,7 @@ private func setTargetRole(_ role: String, _ session: Session, _ arguments: Argu
             }
         }
     }
+    try awaitOnly(arguments.words, session)
     let verbs = ["Stopped": "stopped", "Promoted": "promoted", "Unpromoted": "demoted"]
     let obstacle = try verbs[role].flatMap { (verb) throws(CommandFailure) in
         try unmanaged(arguments.words, for: verb, session)
@@ -187,7 +188,8 @@ private func setManagement(_ name: String, _ value: String, _ session: Session, 
     guard !ids.isEmpty else { throw CommandFailure.usage("no resource specified") }
     let resources = try session.editor.draft().resolveTargets(ids)
     func unmanages(_ value: String) -> Bool { Bool(flagText: value) == (name == "maintenance") }
-    let kept = try session.editor.draft().groupMembers(in: session.options.forces && !unmanages(value) ? [] : resources) {
+    let isForced = session.options.forces && !unmanages(value)
+    let kept = try session.editor.draft().groupMembers(in: isForced ? [] : resources) {
         $0.values(in: "meta_attributes").contains { $0.name == name && unmanages($0.value) }
     }
     if !session.options.forces {
@@ -229,7 +231,7 @@ private func restartResources(_ session: Session, _ arguments: Arguments) throws
 /// - Parameter restoresTargetRole: Whether to restore the previous `target-role` values instead of setting `Started`. They
 ///   are restored in a single change, because every change triggers a new scheduler run.
 package func restartResources(_ ids: [String], _ session: Session, restoresTargetRole: Bool) throws {
-    let before = session.options.waits
+    let before = session.options
     guard try session.connection().isLive else {
         throw CommandFailure(.unavailable, "restarting a resource requires a running cluster, not a CIB file")
     }
@@ -243,7 +245,7 @@ package func restartResources(_ ids: [String], _ session: Session, restoresTarge
     session.options.waits = true
     session.facilities.interruptions.hold()
     defer {
-        session.options.waits = before
+        session.options = before
         session.facilities.interruptions.release()
     }
     do { try setTargetRole("Stopped", session, Arguments(words: ids)) } catch {
@@ -265,7 +267,8 @@ package func restartResources(_ ids: [String], _ session: Session, restoresTarge
 /// - Parameter roles: The previous `target-role` of each resource and its children, or `nil` to use `Started` for all.
 private func start(_ ids: [String], _ roles: [String: String]?, _ session: Session) throws {
     guard let roles else {
-        return try setMeta("target-role", "Started", session, ids, except: session.editor.draft().stoppedMembers(of: ids))
+        return try setMeta(
+            "target-role", "Started", session, ids, except: session.editor.draft().stoppedMembers(of: ids))
     }
     session.editor.invalidateCachedCIB()
     try session.editor.edit(checks: false) { draft throws(CommandFailure) in
@@ -276,6 +279,12 @@ private func start(_ ids: [String], _ roles: [String: String]?, _ session: Sessi
             try draft.setValue("target-role", role, in: "meta_attributes", ofResource: id)
         }
     }
+}
+
+/// Limits the waits of this command to these resources, and those that its change affects.
+func awaitOnly(_ ids: [String], _ session: Session) throws(CommandFailure) {
+    let draft = try session.editor.draft()
+    session.options.awaited = draft.parts(of: draft.resolveTargets(ids))
 }
 
 extension ConfigurationDraft {

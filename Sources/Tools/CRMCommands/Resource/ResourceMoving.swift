@@ -29,6 +29,7 @@ private struct MoveRequest {
         isPromoted = arguments.has("promoted")
         resource = words.removeFirst()
         _ = try draft.requireResource(resource)
+        try awaitOnly([resource], session)
         // A word that starts with "P" and is not a node name is the lifetime.
         if let word = words.first, draft.nodeNames.contains(where: NodeName(word).matches) || !word.hasPrefix("P") {
             node = try draft.requireNode(word)["uname"]
@@ -153,6 +154,7 @@ private func noteBan(_ request: MoveRequest, from node: String, _ session: Sessi
 package func clearResource(_ session: Session, _ arguments: Arguments) throws {
     guard let id = arguments.word(0) else { throw CommandFailure.usage("resource clear: no resource specified") }
     _ = try session.editor.draft().requireResource(id)
+    try awaitOnly([id], session)
     let node = arguments.word(1)
     var isInForce = false
     let now = arguments.has("expired") ? session.facilities.now() : nil
@@ -173,11 +175,11 @@ package func clearResource(_ session: Session, _ arguments: Arguments) throws {
 
 /// Restarts the instance of a clone or bundle on one node by banning it briefly. The other instances keep running.
 package func restartInstance(of id: String, on node: String, _ session: Session) throws {
-    let (before, place) = (session.options.waits, Arguments(words: [id, node]))
+    let (before, place) = (session.options, Arguments(words: [id, node]))
     session.options.waits = true
     session.facilities.interruptions.hold()
     defer {
-        session.options.waits = before
+        session.options = before
         session.facilities.interruptions.release()
     }
     func lift() throws {

@@ -99,8 +99,7 @@ private struct TemporaryMaintenance {
     private let session: Session
     /// The named resources, except those that are already in maintenance mode. Another run may be about to end that.
     private var targets: [String] = []
-    /// The IDs of the targets and their children.
-    private var parts: [String] = []
+    private var parts = ResourceParts()
     /// The previous `maintenance` meta attributes of the targets and their children, by ID.
     private var previous: [String: String] = [:]
     /// The nodes on which each target was running.
@@ -122,21 +121,16 @@ private struct TemporaryMaintenance {
             nodes[target] = status.resources(named: target).flatMap(\.instances).flatMap(\.places).map(\.node).uniqued
             resource.forEachDescendant { part in
                 guard let id = part.id else { return }
-                parts.append(id)
                 previous[id] = setting(of: part)
             }
         }
+        parts = draft.parts(of: targets)
     }
 
     private var wereRunning: [String] { targets.filter { nodes[$0] != [] } }
 
     /// Whether the cluster is busy only with other resources, such as one that is being retried.
-    private func isBusyElsewhere(_ status: NodeStatus) -> Bool {
-        guard case .transition = status.activity else { return false }
-        return !status.pendingActions.contains { action in
-            parts.contains { action.operation.hasPrefix($0 + "_") || action.operation.hasPrefix($0 + ":") }
-        }
-    }
+    private func isBusyElsewhere(_ status: NodeStatus) -> Bool { status.isBusy(onlyWithOthersThan: parts) }
 
     /// Returns when no action on the resource is running, and its monitors have been canceled.
     func begin() throws(CommandFailure) {

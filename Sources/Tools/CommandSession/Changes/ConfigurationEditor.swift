@@ -121,8 +121,15 @@ package struct ConfigurationEditor {
             let known = Set(vain(draft.base.configuration).map(\.message))
             warn(of: vain(draft.configuration).filter { !known.contains($0.message) })
         }
-        try session.wait.ifAsked()
+        try session.wait.ifAsked(affected: resourcesAffected(by: draft))
         try requireNoFailedStart(after: draft, session)
+    }
+
+    private func resourcesAffected(by draft: ConfigurationDraft) throws(CommandFailure) -> Set<String> {
+        guard session.options.waits, session.options.awaited != nil, try session.connection().isLive,
+            let edited = try? CIBDocument(draft.edited)
+        else { return [] }
+        return try session.impact.consequences(of: edited, insteadOf: draft.base, includesStarts: true).affected
     }
 
     private func send(_ plan: DraftPlan, of draft: ConfigurationDraft) throws(CommandFailure) {

@@ -27,6 +27,8 @@ package struct GlobalOptions: Sendable, Equatable {
     /// The CIB to use, or `nil` to select it from the environment.
     package var place: CIBSource?
     package var waits = false
+    /// The resources that the command names, if a wait concerns only them and those that its change affects.
+    package var awaited: ResourceParts?
     /// The time limit for `--wait`, in seconds.
     package var waitLimit = 60
     package var forces = false

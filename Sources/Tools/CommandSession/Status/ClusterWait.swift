@@ -1,5 +1,10 @@
 package import APIMessages
+internal import Agents
+internal import Basics
+internal import CIB
+internal import Scheduler
 package import ToolSupport
+internal import XMLTree
 
 /// Waits for the cluster by polling the local daemon.
 package struct ClusterWait {
@@ -17,13 +22,28 @@ package struct ClusterWait {
         return nil
     }
 
-    /// Waits for the cluster to become idle if `--wait` was given, and otherwise returns immediately.
-    package func ifAsked() throws(CommandFailure) {
+    /// Waits if `--wait` was given: until nothing is left to do for `GlobalOptions.awaited`, or else for any resource.
+    ///
+    /// - Parameter affected: The other resources that the change stops, starts or moves.
+    package func ifAsked(affected: Set<String> = []) throws(CommandFailure) {
         guard session.options.waits, try session.connection().isLive else { return }
-        try untilIdle(advice: "The change itself was applied. To check progress, run: \(session.programName) status")
+        let advice = "The change itself was applied. To check progress, run: \(session.programName) status"
+        guard let awaited = session.options.awaited?.adding(affected) else { return try untilIdle(advice: advice) }
+        var last: (version: CIBVersion, isDone: Bool)?
+        try untilIdle(advice: advice) { activity in
+            guard activity.isBusy(onlyWithOthersThan: awaited) else { return false }
+            if last?.version != activity.cibVersion { last = (activity.cibVersion, !hasPlans(for: awaited)) }
+            return last?.isDone == true
+        }
     }
 
-    /// Waits until two consecutive polls find no pending actions. Progress is shown on a terminal.
+    private func hasPlans(for parts: ResourceParts) -> Bool {
+        guard let input = try? session.cluster.schedulerInput(session.connection().document()) else { return true }
+        return schedule(input).summary.elements.contains { $0["resource"].map(parts.contains) == true }
+    }
+
+    /// Waits until two consecutive polls find no pending actions. Progress is shown on a terminal. Elsewhere,
+    /// a command that names resources says once what it is waiting for, if that takes 5 s.
     ///
     /// - Parameter isEnough: Ends the wait although the cluster is busy, if it holds for five consecutive polls.
     /// - Throws: `.timeout`, with the actions that were still in progress and with `advice`.
@@ -35,7 +55,7 @@ package struct ClusterWait {
         let interval = Duration.milliseconds(100)
         // Without this pause, the first poll could run before the scheduler has seen the change.
         session.facilities.pause(interval)
-        for _ in 0..<(session.options.waitLimit * 10) {
+        for poll in 0..<(session.options.waitLimit * 10) {
             guard let activity = try session.connection().activity() else { return }
             quiet = activity.isSettled ? quiet + 1 : 0
             enough = quiet == 0 && isEnough(activity) ? enough + 1 : 0
@@ -46,6 +66,9 @@ package struct ClusterWait {
             if activity.progressText != shown {
                 shown = activity.progressText
                 session.console.progress(shown)
+            }
+            if poll == 50, session.options.awaited != nil, !session.console.isTerminal, !session.isPacemakerTool {
+                session.console.note("still waiting: \(shown)")
             }
             session.facilities.pause(interval)
             if session.facilities.interruptions.isWaiting() {

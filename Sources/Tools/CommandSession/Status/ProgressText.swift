@@ -7,6 +7,12 @@ internal import ToolSupport
 extension NodeStatus {
     package var isSettled: Bool { phase == .member && activity == .idle && pendingActions.isEmpty && fencing.isEmpty }
 
+    /// Whether a transition is running, but no action of these resources is.
+    package func isBusy(onlyWithOthersThan parts: ResourceParts) -> Bool {
+        guard case .transition = activity else { return false }
+        return !pendingActions.contains { parts.contains(OperationName($0.operation)?.resource ?? "") }
+    }
+
     /// A one-line progress description. Fencing takes precedence, because all other actions wait for it.
     package var progressText: String {
         fencing.isEmpty ? workText : fencing.map(\.text).joined(separator: "; ")
