@@ -95,6 +95,16 @@ def test_cache_that_is_damaged_or_unusable_only_costs_time():
     assert sample.answer() == "a new answer of the sample"
 
 
+def test_interrupted_build_keeps_the_cache():
+    sample = Sample("one")
+    sample.build()
+    store = f"{Sample.cache}/store"
+    # A compiler outlives the interruption, and still writes.
+    sh(f"""tools/with-compiler-cache sh -c 'kill $PPID; exec sleep 60' || touch $(find {store} -type f)
+           rm -rf .build""", sample.directory, LOCKSTEP_CACHE=str(Sample.cache.parent))
+    assert sample.build() == []
+
+
 def test_full_cache_keeps_what_is_still_used():
     sample = Sample("one")
     sample.build()
