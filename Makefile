@@ -204,7 +204,7 @@ test-beside-clusters:
 lint: ## check the format of the sources, the C headers, the scripts, and the wording
 	@tools/packages lint
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
-	@shellcheck -x tools/check-programs tools/packages tools/no-services/systemctl tools/previous-release tools/quietly tools/unit-tests Tests/harness/shared-output packaging/build packaging/install packaging/keep-running packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/apt-hook packaging/compat-links Tests/fuzz/build Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
+	@shellcheck -x tools/check-programs tools/packages tools/no-services/systemctl tools/previous-release tools/quietly tools/unit-tests Tests/harness/shared-output packaging/build packaging/install packaging/keep-running packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/*-hook packaging/compat-links Tests/fuzz/build Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
 	@$(MAKE) -C Libraries lint
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash

@@ -119,6 +119,13 @@ wait_for 20 "the daemon to be started again" is_back
 wait_for 20 "it to know the service" runs_web
 untouched "the daemon's death"
 
+# As Debian's corosync does, this package owns corosync.conf.
+# shellcheck disable=SC2016
+inside sh -ec 'cd /tmp; file=/etc/corosync/corosync.conf; mkdir -p owner/DEBIAN owner/etc/corosync; cp $file owner$file; cp $file expected
+    printf "Package: owner\nVersion: 1\nArchitecture: all\nMaintainer: none\nDescription: owner\n" >owner/DEBIAN/control
+    echo $file >owner/DEBIAN/conffiles; dpkg-deb --build owner; dpkg --install owner.deb; dpkg --remove owner; dpkg --purge owner
+    cmp expected $file' >"$scratch/owner.log" 2>&1 || fail "corosync.conf was purged: $(cat "$scratch/owner.log")"
+
 if install remove lockstep >"$scratch/remove.log" 2>&1; then fail "the package went away beneath a service"; fi
 grep -q 'systemctl disable --now lockstepd' "$scratch/remove.log" || fail "no word of what to do: $(cat "$scratch/remove.log")"
 untouched "the attempt to remove the package"
