@@ -1,19 +1,30 @@
 internal import Agents
 internal import Basics
 
+/// What becomes of a stop while an action that a crash has interrupted may still start the resource.
+package enum InterruptionPolicy: Sendable, Equatable {
+    /// It counts, because fencing is disabled or there is no other node.
+    case trust
+    /// It fails, so that another member fences this node and takes over.
+    case fail
+    /// It waits until the action has timed out. After each `round`, it is abandoned, so that the DC asks again instead of
+    /// taking it for lost.
+    case wait(round: Duration)
+}
+
 /// The resources whose last action was cut short by the end of an earlier daemon.
 ///
 /// Such a resource may be half started, or on its way up, although its agent says that it is not running. Its first
 /// probe is therefore reported as failed, so that the cluster stops it, and so is every later one for as long as the
-/// action may still continue. A stop proves nothing in that time and is reported as failed too, so that the node is
-/// fenced.
+/// action may still continue. A stop proves nothing in that time.
+///
+/// Invariant: unless the `InterruptionPolicy` is `trust`, no stop succeeds while an action may continue.
 struct InterruptedResources: Sendable {
     private var unprobed: Set<String>
     private var inDoubt: [String: [InterruptedAction]]
-    /// Whether another node could take over after fencing this one. If not, a failed stop would only block the resource.
-    var canBeFenced = false
-    /// How long a stop may wait until an action can no longer continue, so that the node need not be fenced.
-    var patience = Duration.zero
+    /// The resources whose stop has begun to wait. It goes on waiting when another node joins.
+    private var waiting: [String: Duration] = [:]
+    var policy = InterruptionPolicy.trust
 
     init(_ actions: [InterruptedAction]) {
         inDoubt = Dictionary(grouping: actions, by: \.action.resource)
@@ -22,10 +33,11 @@ struct InterruptedResources: Sendable {
 
     var resources: some Sequence<String> { inDoubt.keys }
 
-    /// Returns how long the stop of a resource should wait, or `nil` if that would not help.
-    func delay(ofStopping resource: String, at now: Instant) -> Duration? {
-        let end = inDoubt[resource]?.filter { $0.mayContinue(at: now) }.map(\.deadline).max()
-        return end.flatMap { canBeFenced && $0 - now < patience ? $0 - now + .milliseconds(1) : nil }
+    /// Returns how long the stop of a resource must wait, if at all, and whether it can run then.
+    mutating func delay(ofStopping resource: String, at now: Instant) -> (time: Duration, isEnough: Bool)? {
+        guard let end = inDoubt[resource]?.filter({ $0.mayContinue(at: now) }).map(\.deadline).max() else { return nil }
+        if case .wait(let round) = policy { waiting[resource] = round }
+        return waiting[resource].map { end - now < $0 ? (end - now + .milliseconds(1), true) : ($0, false) }
     }
 
     /// Replaces what an agent said with the result to report. Returns `true` if that ends the doubt about the resource.
@@ -42,7 +54,7 @@ struct InterruptedResources: Sendable {
         switch request.operation {
         case "stop":
             // Stopping a systemd unit cancels its start job, but other helpers make no such promise.
-            let continuing = isUnit || !canBeFenced ? nil : actions.first { $0.mayContinue(at: now) }
+            let continuing = isUnit || policy == .trust ? nil : actions.first { $0.mayContinue(at: now) }
             if let surviving {
                 verdict = .init(.done, .genericError, "\(reason(surviving)), whose processes cannot be killed")
             } else if let continuing {
@@ -59,7 +71,7 @@ struct InterruptedResources: Sendable {
             }
         default: return false
         }
-        inDoubt[request.resource] = nil
+        (inDoubt[request.resource], waiting[request.resource]) = (nil, nil)
         return true
     }
 }

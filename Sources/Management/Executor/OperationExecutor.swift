@@ -148,12 +148,7 @@ package struct OperationExecutor: Sendable {
         }
     }
 
-    /// Sets whether fencing is enabled and there is another member to do it. See `InterruptedResources`.
-    ///
-    /// - Parameter patience: How long a stop may wait for the timeout of an interrupted action, instead of failing.
-    package mutating func setCanBeFenced(_ canBeFenced: Bool, patience: Duration = .zero) {
-        (interrupted.canBeFenced, interrupted.patience) = (canBeFenced, patience)
-    }
+    package mutating func setInterruptionPolicy(_ policy: InterruptionPolicy) { interrupted.policy = policy }
 
     /// Replaces the health checks, by the ID of the primitive.
     package mutating func setHealthChecks(_ checks: [String: HealthCheck]) { health.configure(checks) }
@@ -197,18 +192,20 @@ package struct OperationExecutor: Sendable {
             alternatives = request.verifies == nil ? [original, request] : [request]
             if request.verifies != nil { request = original }
         }
-        if request.operation == "stop", let delay = interrupted.delay(ofStopping: request.resource, at: moment.now),
-            unit(of: request.agent) == nil
-        {
-            request.attributes.insert(.init("CRM_meta_start_delay", String(delay.milliseconds)), at: 0)
+        let isStopOfAgent = request.operation == "stop" && unit(of: request.agent) == nil
+        let delay = isStopOfAgent ? interrupted.delay(ofStopping: request.resource, at: moment.now) : nil
+        if let delay {
+            request.attributes.insert(.init("CRM_meta_start_delay", String(delay.time.milliseconds)), at: 0)
             effects.append(.log("the stop of \(request.resource) waits until its interrupted action has timed out"))
         }
         var operation = Operation(request: request, callID: nextCall(), phase: .waiting(since: moment.now))
-        operation.alternatives = alternatives
+        (operation.alternatives, operation.onlyWaits) = (alternatives, delay?.isEnough == false)
         // The pending entry of a monitor would replace the success that shows its last failure to be over.
         let hidesRecovery =
             operation.isRecurring && !request.startsLate && inventory[request.resource]?.hasFailed(request.key) == true
-        if request.isRecordedAsPending, !hidesRecovery { effects.append(.began(announcement(of: request, moment))) }
+        if request.isRecordedAsPending, !hidesRecovery, !operation.onlyWaits {
+            effects.append(.began(announcement(of: request, moment)))
+        }
         effects += queue.insert(operation)
         resources[request.resource] = queue
         let fetch = fetchMetadata(request)
@@ -246,8 +243,8 @@ package struct OperationExecutor: Sendable {
     }
 
     private mutating func elapse(_ key: OperationKey, _ moment: Moment) -> [Effect] {
-        resources[key.resource]?.elapse(key, at: moment.now)
-        return dispatch(key.resource, moment)
+        let effects = resources[key.resource]?.elapse(key, at: moment.now) ?? []
+        return effects + dispatch(key.resource, moment)
     }
 
     private mutating func stop() -> [Effect] {

@@ -43,6 +43,8 @@ struct Operation: Sendable {
     var isTriggered = false
     /// Whether the next result must be reported even if it is the same as the last one.
     var mustReport = false
+    /// Whether it is abandoned at the end of its start delay. See `InterruptionPolicy.wait`.
+    var onlyWaits = false
     /// The requests to try in turn while a probe does not find the resource, or a stop rejects its parameters.
     var alternatives: [OperationRequest] = []
 
@@ -143,13 +145,17 @@ struct ResourceOperations: Sendable {
     }
 
     /// Handles the end of a start delay or an interval.
-    mutating func elapse(_ key: OperationKey, at now: Instant) {
+    mutating func elapse(_ key: OperationKey, at now: Instant) -> [Effect] {
+        if let index = operations.firstIndex(where: { $0.key == key && $0.onlyWaits }) {
+            return [.abandoned(operations.remove(at: index).request)]
+        }
         for index in operations.indices where operations[index].key == key {
             switch operations[index].phase {
             case .delayed, .betweenRuns: operations[index].phase = .waiting(since: now)
             case .waiting, .running: break  // The timer raced with a request that restarted the operation.
             }
         }
+        return []
     }
 
     /// The index of the monitor that events trigger: the most frequent one that expects the resource to be running.

@@ -28,6 +28,14 @@ extension ResourceManagerNode {
         membership.joining.inherit(inherited.state(of: NamedNode(id: settings.node, name: settings.nodeName)))
     }
 
+    /// A node that is alone has no member to fence it, and nodes that have all crashed must not fence each other.
+    var interruptionPolicy: InterruptionPolicy {
+        guard configuration.options.isFencingEnabled, settings.nodes.count > 1 else { return .trust }
+        let waits = membership.members.count < 2 || settings.crashReport != nil && membership.haveAllCrashed
+        // The DC allows an action `cluster-delay` beyond its timeout.
+        return waits ? .wait(round: max(.seconds(1), configuration.options.clusterDelay / 2)) : .fail
+    }
+
     /// Routes the steps of `CrashRecovery` that follow a membership change.
     mutating func recoverFromCrash() {
         perform(membership.crash.membershipSettled(in: cluster))

@@ -299,13 +299,9 @@ package struct ResourceManagerNode: Sendable {
     ///
     /// - Parameter remote: The name of a remote node, or `nil` for this node's executor.
     mutating func tellExecutor(of remote: String?, _ event: OperationExecutor.Event) {
-        let canBeFenced = configuration.options.isFencingEnabled && membership.members.count > 1
-        // Nodes that have all crashed must not fence each other. The DC allows an action this much extra time.
-        let patience =
-            settings.crashReport != nil && membership.haveAllCrashed ? configuration.options.clusterDelay : .zero
         let effects =
             remote.map { remotes.tellExecutor(of: $0, event, at: now, wallTime: wallTime) }
-            ?? operations.tellExecutor(event, canBeFenced: canBeFenced, patience: patience, at: now, wallTime: wallTime)
+            ?? operations.tellExecutor(event, policy: interruptionPolicy, at: now, wallTime: wallTime)
         for effect in effects {
             let isConnected = remote.map { remotes.isConnected(to: $0) } ?? true
             perform(

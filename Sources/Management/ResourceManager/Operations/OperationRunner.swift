@@ -28,9 +28,9 @@ struct OperationRunner: Sendable {
     func isRecorded(_ key: OperationKey, in history: XMLElement?) -> Bool { executor.isRecorded(key, in: history) }
 
     mutating func tellExecutor(
-        _ event: OperationExecutor.Event, canBeFenced: Bool, patience: Duration, at now: Instant, wallTime: WallTime
+        _ event: OperationExecutor.Event, policy: InterruptionPolicy, at now: Instant, wallTime: WallTime
     ) -> [OperationExecutor.Effect] {
-        executor.setCanBeFenced(canBeFenced, patience: patience)
+        executor.setInterruptionPolicy(policy)
         if case .executionRequested(let request) = event {
             units.operationRequested(request, unit: executor.unit(of: request.agent))
         }

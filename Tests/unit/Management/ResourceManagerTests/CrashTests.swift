@@ -63,6 +63,28 @@ import XMLTree
                 + (nodes == [1] ? ["n2 fences n1", "n2 web start"] : ["n1 web start"]))
     }
 
+    @Test(arguments: [false, true]) func longStartIsWaitedOutWithoutFencing(wasAlone: Bool) throws {
+        let cluster = try fencedCluster(2)
+        if wasAlone { cluster.shutDown(2) }
+        cluster.run()
+        let deadline = cluster.now + .seconds(150)
+        var actions = [
+            InterruptedAction(.init(resource: "web", operation: "start"), hasSurvivors: false, deadline: deadline)
+        ]
+        _ = changes(afterCrashOf: wasAlone ? [1] : [1, 2], in: cluster) {
+            cluster.interruptedActions = exchange(&actions, with: [])
+        }
+        cluster.interruptedActions = []
+        if wasAlone { cluster.start(2) }
+        func actionsSoFar() -> [String] {
+            cluster.operations.filter { $0.contains(" web st") || $0.contains(" fences ") }
+        }
+        cluster.run(deadline - cluster.now - .seconds(1))
+        #expect(actionsSoFar() == [])
+        cluster.run(.seconds(10))
+        #expect(actionsSoFar() == ["n1 web stop", "n1 web start"])
+    }
+
     @Test func nodeIsFencedIfNoDaemonJoinsInTime() throws {
         let cluster = try fencedCluster(2)
         cluster.crashDaemon(1)
