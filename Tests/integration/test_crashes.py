@@ -171,3 +171,13 @@ def test_restart_does_not_wait_for_a_unit_that_is_starting(pair):
     eventually(lambda: "daemon-crashed" in n2.sh("crm history events daemon-crashed node-lost") or pair.fenced(), "the next daemon")
     n2.sh("rm /run/lab/slow; crm_resource --wait")
     assert pair.fenced() == [] and n1.is_active("app") != n2.is_active("app")
+
+
+def test_cluster_stop_fails_if_the_daemon_crashes_meanwhile(pair):
+    n1, _ = pair.hosts
+    add_service(pair)
+    n1.write("/run/systemd/system/app.service.d/slow.conf", "[Service]\nExecStop=/bin/sh -c 'touch /run/lab/stopping; sleep 5'\n")
+    n1.sh("systemctl daemon-reload")
+    said = n1.sh("""(until [ -e /run/lab/stopping ]; do sleep 0.1; done; sleep 1; systemctl kill --kill-whom=main --signal=KILL lockstepd) &
+                    crm cluster stop 2>&1""", status=1)
+    assert "this node has not stopped" in said

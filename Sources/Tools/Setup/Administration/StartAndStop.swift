@@ -4,6 +4,7 @@ internal import CRMCommands
 internal import CommandSession
 internal import CorosyncConf
 internal import Glibc
+internal import Linux
 internal import ToolSupport
 
 private let allOption = CommandOption("all", "Apply to all nodes")
@@ -153,18 +154,25 @@ private func chosenNodes(_ arguments: Arguments, _ session: Session, ownName: St
 private func waitForDaemonExit(_ session: Session) throws(CommandFailure) {
     let path = NodeDirectory(root: session.root).lock
     var progress = ShutdownProgress(of: "this node", session)
-    while isLocked(path) {
+    let daemon = try? File.readText(path, limit: 32)
+    var isSameDaemon: Bool { (try? File.readText(path, limit: 32)) == daemon }
+    while isLocked(path), isSameDaemon {
         progress.show(try? session.connection().activity())
         session.facilities.pause(.milliseconds(100))
     }
     // Until systemd has noticed the exit, a request to start the daemon would do nothing.
-    for _ in 0..<50 where hasServiceManager(session) {
-        guard
-            ["active", "deactivating"].contains(properties("ActiveState", ofUnit: "lockstepd.service")?["ActiveState"])
-        else { break }
+    var state: String?
+    for _ in 0..<50 where hasServiceManager(session) && isSameDaemon {
+        state = properties("ActiveState", ofUnit: "lockstepd.service")?["ActiveState"]
+        guard ["active", "deactivating"].contains(state) else { break }
         session.facilities.pause(.milliseconds(100))
     }
     session.console.progress("")
+    guard isSameDaemon, state != "activating" else {
+        throw CommandFailure(
+            .failure, "this node has not stopped: lockstepd ended during its shutdown, and was started again",
+            advice: "To see why, run: \(session.programName) status. Then repeat the command.")
+    }
 }
 
 private func isLocked(_ path: String) -> Bool {
