@@ -231,7 +231,8 @@ package struct OutageRecorder: Sendable {
             new.grounds = fenced.contains(node) ? .proved : .outOfReach
             if new.grounds == .proved { new.outage.reach(.fenced(node), after: moment.now - start) }
         case .failed: (new.grounds, new.hasGap) = (.proved, service.isUnwatched)
-        case .stopped: new.grounds = .proved
+        // Another instance may be running on a node that is out of reach.
+        case .stopped: new.grounds = reading.unfencedNode == nil ? .proved : .outOfReach
         case .notStarted, .unmanaged, .unobserved: break
         }
         if service.mayHaveMigrated { new.grounds = .outOfReach }
