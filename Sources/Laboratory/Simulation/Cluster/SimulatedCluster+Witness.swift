@@ -83,7 +83,11 @@ extension SimulatedCluster {
                 self.witness?.memories[node] = memory
                 self.feedDaemon(node, .witness(.memoryStored(number)))
             }
-        case .problemChanged(let problem): trace(node, "has the witness problem \(problem ?? "none")")
+        case .problemChanged(let problem):
+            trace(node, "has the witness problem \(problem ?? "none")")
+            step(on: node, after: .zero) { [unowned self] in
+                self.feedManager(node, .messaging(.failureDetection(.witnessProblem(problem))))
+            }
         case .leave: step(on: node, after: .zero) { [unowned self] in self.endDaemon(node, .shutDown) }
         }
     }
