@@ -22,7 +22,7 @@ package enum InterruptionPolicy: Sendable, Equatable {
 struct InterruptedResources: Sendable {
     private var unprobed: Set<String>
     private var inDoubt: [String: [InterruptedAction]]
-    /// The resources whose stop has begun to wait. It goes on waiting when another node joins.
+    /// The resources whose stop has begun to wait. It keeps waiting when another node joins.
     private var waiting: [String: Duration] = [:]
     var policy = InterruptionPolicy.trust
 
