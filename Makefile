@@ -190,7 +190,7 @@ test-ansible: programs ## follow the Ansible guide with the ha_cluster role, whi
 	@tools/packages ansible
 	@HA_CLUSTER_ROLE=$(abspath $(ROLE)) $(PYTEST) -m ansible Tests/integration
 
-# The upgrade test would build this itself, but would then start minutes late. Without the Git history (status 75), it uses another build.
+# The upgrade test would build this itself, but would then start minutes late. Without the Git history (status 75), the test is skipped.
 previous-release:
 	@SWIFT=$(SWIFT) tools/previous-release >/dev/null || [ $$? = 75 ]
 
@@ -206,7 +206,7 @@ test-beside-build:
 test-beside-clusters:
 	@tools/quietly models "Running slow tests and the simulator" nice $(MAKE) --jobs 1 unit-slow simulate
 
-lint: ## check the format of the sources, the C headers, the scripts, and the wording
+lint: ## check the format of the sources, the C headers, the scripts and their types, and the wording
 	@tools/packages lint
 	@$(SWIFT) format lint --strict --recursive --parallel Package.swift Sources Tests
 	@shellcheck -x tools/check-programs tools/packages tools/no-services/systemctl tools/previous-release tools/quietly tools/unit-tests Tests/harness/shared-output packaging/build packaging/release packaging/install packaging/keep-running packaging/handover packaging/remove-gates Tests/stock_agents/on-release packaging/*-generator packaging/unit-names packaging/debian/*.p* packaging/debian/*-hook packaging/compat-links Tests/fuzz/build Tests/fuzz/run Tests/simulator/reintroduced-bugs/run Tests/integration/*.sh Tests/machines/clean-system Tests/machines/install-release Tests/harness/boot* Tests/harness/debian-* Tests/harness/guide-nodes.sh Tests/scenarios/agents/* Tests/peers/*-suites Tests/peers/executor-suite
@@ -214,6 +214,7 @@ lint: ## check the format of the sources, the C headers, the scripts, and the wo
 	@shellcheck packaging/corosync packaging/corosync-blackbox
 	@shellcheck -x tools/web-screenshot Tests/integration/web-library.bash
 	@flake8 $(PYTHON_FILES)
+	@tools/lint-new-files
 	@tools/prose --self-test && tools/prose
 	@tools/quoted-messages
 	@Tests/simulator/reintroduced-bugs/run --check

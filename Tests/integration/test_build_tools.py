@@ -115,3 +115,58 @@ def test_log_of_root_leaves_the_build_directory_to_the_owner_of_the_checkout(scr
     quietly = shutil.copy(f"{REPOSITORY}/tools/quietly", scratch / "tools")
     for user in (0, 65534):
         subprocess.run([quietly, "packages", "Installing", "touch", f".build/{user}"], cwd=scratch, user=user, check=True)
+
+
+PAGE = "Sources/Tools/WebUI/Page"
+PAGE_SCRIPT = """import { ask, known } from "./api.js";
+import { $, fill, make } from "./dom.js";
+
+export async function showNodes() {
+  const { lines = [] } = await ask("log", { node: known.status?.nodes[0].name ?? "" });
+  fill($("dialog-body"), make("pre", { title: document.title }, structuredClone(lines).at(-1)));
+}
+"""
+PYTHON_SCRIPT = """#!/usr/bin/env python3
+import yaml
+from common import escaped
+
+
+def title(text: str) -> str:
+    return escaped(yaml.safe_load(text))
+"""
+
+
+def lint_new_files(checkout, files):
+    """Adds files to a copy of some scripts, which all count as old. Returns the status and output of the check."""
+    for directory in (PAGE, "tools"):
+        shutil.copytree(f"{REPOSITORY}/{directory}", checkout / directory)
+    (checkout / "tools/old-scripts.txt").write_text("".join(f"{path.relative_to(checkout)}\n" for path in checkout.rglob("*")))
+    for name in (".eslintrc.json", ".mypy.ini"):
+        shutil.copy(f"{REPOSITORY}/{name}", checkout)
+    for name, text in files.items():
+        write_file(f"{checkout}/{name}", text)
+    return subprocess.getstatusoutput(f"{checkout}/tools/lint-new-files")
+
+
+@pytest.mark.offline
+def test_good_new_scripts_pass_although_they_import_old_ones(scratch):
+    assert lint_new_files(scratch, {
+        f"{PAGE}/sample.js": PAGE_SCRIPT,
+        "tools/reference/sample": PYTHON_SCRIPT,
+        "Tests/sample.js": "process.exit(Math.abs('types are not checked in tests'));\n",
+        "Tests/sample.py": "def unannotated(text):\n    return text\n",
+        ".build/sample.js": "not JavaScript\n",
+    }) == (0, "")
+
+
+@pytest.mark.offline
+@pytest.mark.parametrize("name, text, complaint", [
+    pytest.param(f"{PAGE}/sample.js", PAGE_SCRIPT + "const unused = 1;\n", "no-unused-vars", id="eslint"),
+    pytest.param("Tests/sample.js", "misspelled();\n", "no-undef", id="eslint-in-tests"),
+    pytest.param(f"{PAGE}/sample.js", PAGE_SCRIPT + '$("one", "too many");\n', "TS2554", id="tsc"),
+    pytest.param("tools/sample.py", "def unannotated(text):\n    return text\n", "no-untyped-def", id="mypy"),
+    pytest.param("packaging/sample", "#!/usr/bin/python3\ncount: int = 'one'\n", "assignment", id="mypy-without-extension"),
+])
+def test_bad_new_script_fails(scratch, name, text, complaint):
+    status, output = lint_new_files(scratch, {name: text})
+    assert status == 1 and name in output and complaint in output, output
