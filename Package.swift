@@ -83,7 +83,7 @@ let ground = [
     library("TLSSessions", ["CGnuTLS", "Linux"]),
     library("URLTransfers", ["CCurl"]),
     library("XMLTree", ["Basics", "CLateLibraries", "CLibXML2"]),
-    tests("XMLTree"),
+    tests("XMLTree", ["Basics"]),
     .systemLibrary(name: "CBZip2", providers: [.apt(["libbz2-dev"])]),
     cLibrary("CCurl", ["CLateLibraries"]),
     cLibrary("CGnuTLS", ["CLateLibraries"]),
@@ -191,7 +191,7 @@ let management = [
         ], resources: ["Samples"]),
     library("Scheduler", ["Agents", "Basics", "CIBReading", "TransitionGraph", "XMLTree"]),
     tests("Scheduler", ["Basics", "CIBReading", "TransitionGraph", "XMLTree"], resources: ["Scenarios"]),
-    library("StateStorage", ["Agents", "Basics", "CIB", "Linux", "XMLTree"]),
+    library("StateStorage", ["Agents", "Basics", "CIB", "CIBReading", "Linux", "XMLTree"]),
     tests("StateStorage", ["Agents", "Basics", "CIB", "Linux", "XMLTree"]),
     library("TransitionGraph", ["Basics", "XMLTree"]),
     tests("TransitionGraph", ["XMLTree"]),
@@ -201,7 +201,7 @@ let management = [
 let ais = [
     library("AISClient", ["AISServices", "Basics", "JSONText", "Linux", "LocalIPC", deque]),
     library("AISNode", ["AISServices", "Basics", "JSONText", "Replication", deque]),
-    tests("AISNode", ["AISServices", "Basics", "Replication"]),
+    tests("AISNode", ["AISServices", "Basics", "Replication"], resources: ["Samples"]),
     library("AISServices", ["Basics", "JSONText", deque]),
     tests("AISServices", ["Basics", "JSONText"]),
 ]
@@ -250,7 +250,7 @@ let unattended = [
             "Agents", "APIClient", "APIMessages", "Basics", "CIB", "CIBReading", "CLibPQ", "CorosyncConf", "JSONText",
             "Linux", "NodeSupport", "PostgreSQLRules", "XMLTree",
         ]),
-    tests("PostgreSQLAgent", ["Linux", "PostgreSQLRules"]),
+    tests("PostgreSQLAgent", ["Basics", "Linux", "PostgreSQLRules"]),
 ]
 
 /// The command-line tools and the web UI.
@@ -271,10 +271,10 @@ let tools = [
     library(
         "CommandSession",
         [
-            "Agents", "APIClient", "APIMessages", "Basics", "CIB", "CIBReading", "CorosyncConf", "CorosyncIPC",
-            "CorosyncServices", "CRMSyntax", "Fencing", "Incidents", "JSONText", "Linux", "NetworkConditions",
-            "NodeTasks", "PostgreSQLAgent", "ResourceHost", "Scheduler", "StateStorage", "Supervision", "ToolSupport",
-            "XMLTree",
+            "AccessControl", "Agents", "APIClient", "APIMessages", "Basics", "CIB", "CIBReading", "CorosyncConf",
+            "CorosyncIPC", "CorosyncServices", "CRMSyntax", "Fencing", "Incidents", "JSONText", "Linux",
+            "NetworkConditions", "NodeTasks", "PostgreSQLAgent", "ResourceHost", "Scheduler", "StateStorage",
+            "Supervision", "ToolSupport", "XMLTree",
         ]),
     library(
         "CorosyncTools",
@@ -283,7 +283,7 @@ let tools = [
     library(
         "CRMCommands",
         [
-            "AccessControl", "Agents", "APIClient", "APIMessages", "Applications", "Basics", "BZip2", "CIB",
+            "AccessControl", "Agents", "APIClient", "APIMessages", "Applications", "Basics", "CIB",
             "CIBReading", "CommandSession", "CorosyncConf", "CorosyncIPC", "CorosyncServices", "CRMSyntax",
             "Explanation", "Fencing", "Incidents", "JSONText", "Linux", "Messaging", "NetworkConditions",
             "NodeTasks", "PostgreSQLAgent", "PostgreSQLRules", "Scheduler", "SimulateCommand", "StateStorage",
@@ -302,12 +302,12 @@ let tools = [
     library(
         "CRMShell",
         [
-            "AccessControl", "Agents", "AISCommands", "APIClient", "APIMessages", "Applications", "Basics", "CIB",
-            "CommandSession", "CorosyncConf", "CorosyncIPC", "CReadline", "CRMCommands", "CRMSyntax", "JSONText",
+            "AccessControl", "Agents", "AISCommands", "APIClient", "APIMessages", "Applications", "Basics", "BZip2",
+            "CIB", "CommandSession", "CorosyncConf", "CorosyncIPC", "CReadline", "CRMCommands", "CRMSyntax", "JSONText",
             "Linux", "Notifications", "PacemakerTools", "ProcessSupervision", "Scheduler", "ServiceSetup", "Setup",
             "Supervision", "ToolSupport", "WebUI",
         ]),
-    library("CRMSyntax", ["Basics", "CIB", "CIBReading", "ToolSupport", "XMLTree"]),
+    library("CRMSyntax", ["AccessControl", "Basics", "CIB", "CIBReading", "ToolSupport", "XMLTree"]),
     tests("CRMSyntax", ["ToolSupport", "XMLTree"]),
     library(
         "Demonstration",
@@ -331,7 +331,7 @@ let tools = [
     library(
         "PacemakerTools",
         [
-            "Agents", "APIClient", "APIMessages", "Basics", "BZip2", "CIB", "CIBReading", "CommandSession",
+            "Agents", "APIClient", "APIMessages", "Basics", "CIB", "CIBReading", "CommandSession",
             "CorosyncConf", "CRMCommands", "CRMSyntax", "Fencing", "Linux", "Scheduler", "StateStorage", "ToolSupport",
             "XMLTree",
         ]),
@@ -369,7 +369,7 @@ let tools = [
     library(
         "SimulateCommand",
         [
-            "Agents", "APIClient", "Basics", "BZip2", "CIB", "CorosyncConf", "Linux", "Scheduler", "ToolSupport",
+            "Agents", "APIClient", "Basics", "CIB", "CorosyncConf", "Linux", "Scheduler", "ToolSupport",
             "TransitionGraph", "XMLTree", heap,
         ]),
     tests(
@@ -380,10 +380,10 @@ let tools = [
     library(
         "ToolSupport",
         [
-            "Agents", "Basics", "CIB", "CIBReading", "JSONText", "Linux", "NetworkConditions", "NodeSupport",
-            "Scheduler", "XMLTree",
+            "AccessControl", "Agents", "Basics", "BZip2", "CIB", "CIBReading", "JSONText", "Linux", "NetworkConditions",
+            "NodeSupport", "Scheduler", "XMLTree",
         ]),
-    tests("ToolSupport", ["Basics", "XMLTree"]),
+    tests("ToolSupport", ["Basics", "BZip2", "Linux", "XMLTree"]),
     library(
         "WebUI",
         [
@@ -393,7 +393,7 @@ let tools = [
             "PostgreSQLAgent",
             "PostgreSQLRules", "Scheduler", "ServiceSetup", "TLSSessions", "ToolSupport", "XMLTree",
         ], resources: ["Page"]),
-    tests("WebUI", ["JSONText"]),
+    tests("WebUI", ["Basics", "JSONText"]),
     cLibrary("CMicroHTTPD", ["CLateLibraries"]),
     cLibrary("CWebPage"),
 ]

@@ -128,7 +128,7 @@ struct KeeperSimulation {
     private var hasCompleteHolder: Bool {
         nodes.indices.contains { index in
             record.holders.contains(names[index]) && nodes[index].data?.commits.starts(with: acknowledged) == true
-                && nodes[index].data?.label?.copy == record.copies[names[index]]
+                && nodes[index].data?.label?.copy == record.copy(of: names[index])
                 && nodes[index].data?.end.position ?? 0
                     >= nodes.compactMap(\.memory?.point.position).reduce(record.position, max)
                 && record.admits(timeline: nodes[index].data?.timeline ?? 0)
@@ -427,7 +427,7 @@ struct KeeperSimulation {
         case .record(let new):
             note(index, "records \(new)")
             record = new
-            nodes[index].data?.label = DataLabel(node: names[index], copy: new.copies[names[index]] ?? "", written: new)
+            nodes[index].data?.label = DataLabel(node: names[index], copy: new.copy(of: names[index]), written: new)
         case .await(let awaited): (nodes[index].running.awaited, nodes[index].running.isVerified) = (awaited, false)
         case .verifyAwaited: nodes[index].running.isVerified = !isHung(index)
         case .disconnect(let name): if let other = names.firstIndex(of: name) { nodes[other].running.source = nil }

@@ -26,6 +26,9 @@ def possible_names():
 
 def ask_parser(path, names, form):
     """Writes each name into a section in the given form, and returns the parser's messages for each name that it knows."""
+    # The daemon prints only the first 50 messages.
+    if len(names := list(names)) > 16:
+        return ask_parser(path, names[:16], form) | ask_parser(path, names[16:], form)
     parents = path.split(".") if path else []
     lines = [f"{parent} {{" for parent in parents]
     numbers = {}

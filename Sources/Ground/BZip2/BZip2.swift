@@ -14,7 +14,7 @@ package enum BZip2Failure: Error, Sendable, Equatable, CustomStringConvertible {
         case .notCompressed: "not in bzip2 format"
         case .damaged: "the compressed data is damaged"
         case .truncated: "the compressed data is truncated"
-        case .tooLong(let limit): "more than \(limit) bytes long when decompressed"
+        case .tooLong(let limit): "more than the limit of \(limit) bytes when decompressed"
         case .noMemory: "not enough memory to decompress the data"
         }
     }
@@ -75,8 +75,8 @@ private func decompress(
             let code = BZ2_bzDecompress(&stream)
             return (code, space.count - Int(stream.avail_out))
         }
+        guard count <= limit - result.count else { throw .tooLong(limit) }
         result += buffer[..<count]
-        guard result.count <= limit else { throw .tooLong(limit) }
         switch code {
         case BZ_STREAM_END: return result
         case BZ_OK: if count == 0, stream.avail_in == 0 { throw .truncated }

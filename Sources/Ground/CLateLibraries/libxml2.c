@@ -17,7 +17,6 @@ XML(void, xmlInitParser, (void), ())
 XML(xmlParserCtxtPtr, xmlNewParserCtxt, (void), ())
 XML(void, xmlFreeParserCtxt, (xmlParserCtxtPtr context), (context))
 XML(void, xmlStopParser, (xmlParserCtxtPtr context), (context))
-XML(lockstep_xml_error_ptr, xmlCtxtGetLastError, (void *context), (context))
 XML(xmlDocPtr, xmlCtxtReadMemory,
     (xmlParserCtxtPtr context, const char *text, int size, const char *url, const char *encoding, int options),
     (context, text, size, url, encoding, options))

@@ -44,7 +44,9 @@ extension JSON {
         }
         guard let root else {
             let message = withUnsafeBytes(of: error.text) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
-            throw JSONFailure(message: message, offset: Int(error.position))
+            // Jansson ends with the token that it was reading, which may be a password.
+            let reason = message[..<(message.firstRange(of: " near '")?.lowerBound ?? message.endIndex)]
+            throw JSONFailure(message: String(reason), offset: Int(error.position))
         }
         defer { json_decref(root) }
         return try JSON(root, isTrusted: isTrusted)

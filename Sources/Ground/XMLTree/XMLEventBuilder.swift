@@ -1,3 +1,4 @@
+internal import Basics
 internal import CLibXML2
 
 /// Builds elements from libxml2's SAX events, which avoids building, converting and freeing a libxml2 tree.
@@ -8,6 +9,8 @@ struct XMLEventBuilder {
     /// The root element; `nil` until its end tag has been read.
     var root: XMLElement? { elements.root }
     private(set) var failure: XMLFailure?
+    /// libxml2's first fatal error. The later ones follow from it, and may take parts of a value for names.
+    private(set) var syntaxError: XMLFailure?
 
     private var elements = OpenElements()
     private var names = XMLNameCache()
@@ -38,6 +41,12 @@ struct XMLEventBuilder {
         handler.pointee.reference = { context, _ in target(context)?.pointee.elements.endText() }
         handler.pointee.internalSubset = { context, _, _, _ in target(context)?.pointee.handleDoctype(context) }
         handler.pointee.externalSubset = nil
+        handler.pointee.serror = { context, error in
+            guard let error = error?.pointee, error.level == XML_ERR_FATAL, let builder = target(context),
+                builder.pointee.syntaxError == nil
+            else { return }
+            builder.pointee.syntaxError = XMLFailure(.malformed, message(of: error), line: Int(error.line))
+        }
     }
 
     private struct Name {
@@ -101,6 +110,19 @@ struct XMLEventBuilder {
     private mutating func qualified(_ name: Name) -> String {
         guard let prefix = name.prefix else { return names.text(name.local) }
         return names.text(prefix) + ":" + names.text(name.local)
+    }
+}
+
+/// Returns libxml2's message, or another one where that would quote a value or a comment, which may hold a password.
+private func message(of error: xmlError) -> String {
+    switch xmlParserErrors(UInt32(clamping: error.code)) {
+    case XML_ERR_UNDECLARED_ENTITY: return "unknown entity: write \"&\" as \"&amp;\""
+    case XML_ERR_ATTRIBUTE_WITHOUT_VALUE: return "an attribute has no value: write a quote in a value as \"&quot;\""
+    case XML_ERR_HYPHEN_IN_COMMENT: return "a comment contains \"--\", which XML does not allow"
+    default:
+        let text = error.message.map { String(cString: $0) } ?? "not well-formed XML"
+        // Further lines quote the input.
+        return Excerpt.of(text.prefix { !$0.isNewline }, length: 160)
     }
 }
 

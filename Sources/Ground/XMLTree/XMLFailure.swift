@@ -1,3 +1,5 @@
+internal import Basics
+
 /// An XML error and its location.
 package struct XMLFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package enum Code: Sendable, Equatable {
@@ -21,7 +23,7 @@ package struct XMLFailure: Error, Sendable, Equatable, CustomStringConvertible {
 
     package init(_ code: Code, _ message: String, line: Int = 0, elementID: String? = nil) {
         self.code = code
-        self.message = message
+        self.message = Excerpt.ofMessage(message)
         self.line = line
         self.elementID = elementID
     }
@@ -31,7 +33,8 @@ package struct XMLFailure: Error, Sendable, Equatable, CustomStringConvertible {
     }
 
     package var description: String {
-        (line > 0 ? "line \(line): " : "") + message + (elementID.map { " (in element id=\"\($0)\")" } ?? "")
+        (line > 0 ? "line \(line): " : "") + message
+            + (elementID.map { " (in element id=\"\(Excerpt.of($0))\")" } ?? "")
     }
 }
 
@@ -41,8 +44,11 @@ package enum XMLLimits {
     package static let documentSize = 256 << 20
     /// The maximum nesting depth of elements.
     package static let depth = 250
-    /// The maximum number of attributes per element in XML from a client.
-    package static let untrustedAttributes = 500
-    /// The maximum number of start tags, end tags and comments in XML from a client.
-    static let untrustedTags = 2_000_000
+    /// The maximum number of attributes per element, and of namespace declarations per document. libxml2 takes
+    /// quadratic time in each.
+    package static let attributes = 500
+    /// The maximum number of start tags, end tags and comments. An element takes much more memory than its text.
+    static let tags = 2_000_000
+    /// The maximum number of different element and attribute names. libxml2 takes quadratic time in it.
+    static let names = 10_000
 }

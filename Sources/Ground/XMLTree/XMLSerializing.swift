@@ -25,14 +25,16 @@ extension XMLElement {
             output.append(UInt8(ascii: ">"))
             appendEscaped(text, to: &output, inAttribute: false)
             if !children.isEmpty || !commentsAtEnd.isEmpty {
-                if indentation != nil { output.append(UInt8(ascii: "\n")) }
-                let inner = indentation.map { $0 + 1 }
+                // White space after text would be read back as part of that text.
+                let margin = text.isEmpty ? indentation : nil
+                if margin != nil { output.append(UInt8(ascii: "\n")) }
+                let inner = margin.map { $0 + 1 }
                 for child in children {
                     for comment in child.commentsBefore { XMLText.appendComment(comment, inner, to: &output) }
                     child.write(to: &output, indentation: inner)
                 }
                 for comment in commentsAtEnd { XMLText.appendComment(comment, inner, to: &output) }
-                XMLText.appendMargin(indentation, to: &output)
+                XMLText.appendMargin(margin, to: &output)
             }
             output.append(contentsOf: "</".utf8)
             output.append(contentsOf: name.utf8)
@@ -81,6 +83,14 @@ package enum XMLText {
         }
         append(last == UInt8(ascii: "-") ? " -->" : "-->", to: &output)
         if indentation != nil { output.append(UInt8(ascii: "\n")) }
+    }
+
+    /// Returns the first character that XML 1.0 cannot hold, even as a character reference.
+    package static func forbiddenCharacter(in text: String) -> Unicode.Scalar? {
+        if isPlain(text) { return nil }
+        return text.unicodeScalars.first {
+            $0.value < 0x20 ? !UInt8($0.value).isXMLSpace : $0.value == 0xFFFE || $0.value == 0xFFFF
+        }
     }
 
     /// Appends text without escaping it.

@@ -59,7 +59,7 @@ package struct SimulationOptions: Sendable {
 
     var reliesOnWatchdogs: Bool { hasWatchdogs || hasWitness }
 
-    /// Whether every other node drops an unreachable member right after the token timeout, as release 1.0.0 does.
+    /// Whether every other node drops an unreachable member right after the token timeout, and relays nothing.
     var hasImpatientNodes: Bool { seed % 4 == 3 && !hasBrokenNetwork }
 }
 

@@ -1,4 +1,5 @@
 package import Agents
+internal import Basics
 package import XMLTree
 
 /// Removes passwords and keys from what leaves the cluster in a report or a web page. Beyond the `SecretValues`, it hides
@@ -56,7 +57,7 @@ package struct Redaction {
     /// Returns the text of corosync.conf with secret keys redacted, even in comments. Settings named `token…` are kept,
     /// because they are timeouts, not secrets.
     package func configuration(_ text: String) -> String {
-        text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
+        text.textLines(keepingEmpty: true).map { line in
             guard let colon = line.firstIndex(of: ":") else { return String(line) }
             let name = line[..<colon].filter { !$0.isWhitespace && $0 != "#" }.lowercased()
             let isHarmless = name.hasPrefix("token") || name.hasSuffix("_token") || name == "keyfile"

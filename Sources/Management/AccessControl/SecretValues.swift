@@ -10,7 +10,6 @@ package struct SecretValues: Sendable {
     /// What replaces a value.
     package static let mask = "******"
 
-    private static let sensitiveWords = ["pass", "pwd", "secret", "key", "token", "community", "credential", "psk"]
     /// How much of a value must remain at the end of a shortened line to be recognized, in bytes.
     private static let shortestFragment = 8
     /// Nothing shortens a line to fewer bytes than this. Pacemaker Remote keeps 128 of an exit reason.
@@ -70,12 +69,8 @@ package struct SecretValues: Sendable {
 
     // MARK: - Recognizing passwords
 
-    /// Returns whether a parameter name suggests a secret, because it contains a word such as "pass" or "key" in any
-    /// letter case.
-    package static func isSensitive(_ name: some StringProtocol) -> Bool {
-        let bytes = name.utf8.map { $0 | 0x20 }
-        return bytes.indices.contains { index in sensitiveWords.contains { bytes[index...].starts(with: $0.utf8) } }
-    }
+    /// Returns whether a parameter name suggests a secret.
+    package static func isSensitive(_ name: some StringProtocol) -> Bool { SensitiveName.matches(name) }
 
     /// Returns whether a value with a sensitive name is worth masking. Flags and short numbers would match all over a log.
     static func isDistinctive(_ value: String) -> Bool {

@@ -12,6 +12,7 @@ extension AgentMetadata {
         // Some agents print other text before the XML.
         let start = text.firstRange(of: "<")?.lowerBound ?? text.startIndex
         let root = try XMLElement(parsing: String(text[start...]))
+        try root.checkCombiningMarks()
         guard root.name == "resource-agent" else {
             throw XMLFailure(
                 .invalid, "the root element of the agent's metadata is \(root.name), expected resource-agent",

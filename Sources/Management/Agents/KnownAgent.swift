@@ -18,7 +18,7 @@ package struct KnownAgent: Sendable {
         case allEnd
     }
 
-    /// A way in which the agent fails under Pacemaker too. `findings/` has demonstrations.
+    /// A way in which the agent fails under Pacemaker too. See docs/development/workarounds.md.
     package enum Trap: Sendable {
         /// Its promotable clone does not work without `notify=true`.
         case needsNotifications

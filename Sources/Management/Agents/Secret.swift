@@ -1,4 +1,5 @@
 package import Basics
+internal import XMLTree
 
 /// A resource parameter value that each node stores in a local file. The CIB contains `lrm://` in its place.
 package struct Secret: Sendable, Equatable, CustomStringConvertible {
@@ -39,6 +40,15 @@ package struct Secret: Sendable, Equatable, CustomStringConvertible {
         guard let present, present >= changed else { return self }
         let later = WallTime(seconds: present.seconds + 1, nanoseconds: present.nanoseconds)
         return isCopy ? nil : Secret(resource: resource, parameter: parameter, value: value, changed: later)
+    }
+
+    /// Returns why a value would not reach an agent as it is, as the end of a sentence that begins with the secret.
+    ///
+    /// Pacemaker's file format drops white space at the end, and a remote node gets the value in XML.
+    package static func problem(withValue value: String) -> String? {
+        guard let last = value.utf8.last else { return "cannot be empty" }
+        if last <= 0x20 { return "ends with a space, tab or line end, which cannot be stored" }
+        return XMLText.forbiddenCharacter(in: value) == nil ? nil : "contains a control character"
     }
 
     /// Whether the resource and parameter are safe to use as directory and file names.

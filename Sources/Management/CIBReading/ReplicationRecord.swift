@@ -1,3 +1,4 @@
+package import Basics
 package import XMLTree
 
 /// The cluster's record of the nodes that have every acknowledged commit of a database. Only they may be promoted.
@@ -55,10 +56,12 @@ package struct ReplicationRecord: Sendable, Hashable {
     /// The timeline that has the commits. A record is written before its promotion, so until a standby joins, the
     /// timeline that the primary comes from precedes it. It is empty while a backup is rolled forward from the archive.
     package private(set) var timelines: [UInt32]
-    /// The ID of each holder's copy of the data, by node name. Another copy on that node does not count.
-    package private(set) var copies: [String: String] = [:]
+    /// The ID of each holder's copy of the data, by node name. None is empty; see `copy(of:)`.
+    private var copies: [String: String] = [:]
     /// A WAL position that all those copies have passed.
     package private(set) var position: UInt64 = 0
+    /// The text that the record was read from, if that has words of another format. Replacing a record compares its text.
+    private var storedText: String?
 
     /// Creates the first record of an era, in which only `primary` counts.
     ///
@@ -78,6 +81,21 @@ package struct ReplicationRecord: Sendable, Hashable {
     /// Whether an administrator has chosen the primary, and it has not acted on that yet.
     package var isChoice: Bool { version.generation == 1 }
 
+    /// Returns the ID of a holder's copy of the data. Another copy on that node does not count.
+    ///
+    /// The first format has no IDs, in records or in labels. Such a copy has the empty ID until its first repair.
+    package func copy(of node: String) -> String { copies[node] ?? "" }
+
+    /// Throws if a later release has written the record of a primitive in a `configuration` element.
+    package static func requireReadable(of resource: String, in configuration: XMLElement) throws(NewerFormat) {
+        let text = set(of: resource, in: configuration)?.child("nvpair")?["value"] ?? ""
+        try StoredFormat.replicationRecord.requireReadable(wordIn: text, of: "the replication record of \(resource)")
+    }
+
+    private static func set(of resource: String, in configuration: XMLElement) -> XMLElement? {
+        configuration.child("crm_config")?.children.first { $0.id == prefix + resource }
+    }
+
     /// Returns whether a holder on this timeline has every commit. One that has forked from it may lack any number.
     package func admits(timeline: UInt32) -> Bool { timelines.isEmpty || timelines.contains(timeline) }
 
@@ -86,9 +104,11 @@ package struct ReplicationRecord: Sendable, Hashable {
     /// - Parameter copies: Those of the standbys that join.
     package func next(standbys: [String], copies: [String: String] = [:], position: UInt64 = 0) -> ReplicationRecord {
         var next = self
+        next.storedText = nil
         next.version = Version(era: version.era, generation: version.generation + 1)
         (next.standbys, next.position) = (standbys.sorted(), max(position, self.position))
-        next.copies = self.copies.merging(copies) { $1 }.filter { $0.key == primary || standbys.contains($0.key) }
+        let holders = next.holders
+        next.copies = self.copies.merging(copies) { $1 }.filter { !$0.value.isEmpty && holders.contains($0.key) }
         if !standbys.isEmpty { next.timelines = timelines.suffix(1) }
         return next
     }
@@ -99,7 +119,7 @@ package struct ReplicationRecord: Sendable, Hashable {
     {
         var next = next(standbys: [], position: position)
         (next.primary, next.term, next.timelines) = (node, next.version, timelines)
-        next.copies = copy.map { [node: $0] } ?? [:]
+        next.copies = copy.flatMap { $0.isEmpty ? nil : [node: $0] } ?? [:]
         return next
     }
 }
@@ -107,7 +127,11 @@ package struct ReplicationRecord: Sendable, Hashable {
 extension ReplicationRecord: LosslessStringConvertible {
     /// Words such as `primary=n1 standbys=n2,n3 timeline=4 version=1798551026.7 term=1798551026.5 system=7589…`,
     /// followed by `copies` in the order of the holders, and `position`.
-    package var description: String {
+    ///
+    /// It states no format, because release 1.1.0 can replace only a record whose text it would write itself.
+    package var description: String { storedText ?? text }
+
+    private var text: String {
         NamedWords([
             "primary": primary, "standbys": standbys.isEmpty ? nil : standbys.joined(separator: ","),
             "timeline": timelines.isEmpty ? nil : timelines.map(\.description).joined(separator: ","),
@@ -124,10 +148,12 @@ extension ReplicationRecord: LosslessStringConvertible {
         else { return nil }
         (self.version, self.term, self.system, self.primary) = (version, term, system, primary)
         timelines = words["timeline"]?.split(separator: ",").compactMap { UInt32($0) } ?? []
-        standbys = words["standbys"]?.split(separator: ",").map(String.init) ?? []
+        // In the first format, commits could continue without the standbys, which then only were not far behind.
+        if words["asynchronous"] == nil { standbys = words["standbys"]?.split(separator: ",").map(String.init) ?? [] }
         position = words["position"].flatMap { UInt64($0) } ?? 0
         for (node, copy) in zip(holders, words["copies"]?.split(separator: ",", omittingEmptySubsequences: false) ?? [])
         where !copy.isEmpty { copies[node] = String(copy) }
+        if self.text != text { storedText = text }
     }
 
     /// Reads a record from its `cluster_property_set`.
@@ -135,8 +161,7 @@ extension ReplicationRecord: LosslessStringConvertible {
 
     /// Reads the record of a primitive from a `configuration` element.
     package init?(of resource: String, in configuration: XMLElement) {
-        guard let set = configuration.child("crm_config")?.children.first(where: { $0.id == Self.prefix + resource })
-        else { return nil }
+        guard let set = Self.set(of: resource, in: configuration) else { return nil }
         self.init(set: set)
     }
 

@@ -19,8 +19,7 @@ package struct OperationRequest: Sendable, Equatable {
     package var shutdownLock: Int64?
     /// Whether a probe of a systemd unit stops the unit first. The node that runs the probe sets this.
     package var stopsUnit = false
-    /// For `migrate_to`, the identity of the migration. The nodes that receive the request set this, unless a member
-    /// runs release 1.0.0.
+    /// For `migrate_to`, the identity of the migration. The nodes that receive the request set this.
     package var migration: String?
 
     /// The transition key of the probes that no transition has asked for.

@@ -1,6 +1,12 @@
 internal import Agents
 package import Basics
 
+/// Returns the nodes that a device's `pcmk_host_list` and `pcmk_host_map` name.
+package func fenceTargets(hostList: String?, hostMap: String?) -> [String] {
+    let listed = (hostList ?? "").split { $0 == "," || $0 == ";" || $0.isWhitespace }
+    return listed.map(String.init) + DeviceOptions.pairs(hostMap ?? "").map(\.name)
+}
+
 /// The `pcmk_*` parameters of a fence device, with their defaults.
 ///
 /// - Source: pacemaker-fenced(7).
@@ -39,8 +45,7 @@ struct DeviceOptions {
 
     /// The nodes listed in `pcmk_host_list` and `pcmk_host_map`.
     var staticHosts: [NodeName] {
-        let list = (device["pcmk_host_list"] ?? "").split { $0 == "," || $0 == ";" || $0.isWhitespace }
-        return list.map { NodeName($0) } + hostMap.map { NodeName($0.name) }
+        fenceTargets(hostList: device["pcmk_host_list"], hostMap: device["pcmk_host_map"]).map { NodeName($0) }
     }
 
     /// Returns the device's name for a node: its entry in `pcmk_host_map`, or else the node name.

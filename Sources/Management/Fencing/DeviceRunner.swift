@@ -306,7 +306,7 @@ struct DeviceRunner: Sendable {
             tasks[index].calls.insert(.init(command: command, outlet: outlet, query: subject), at: 0)
         } else {
             tasks[index].hasAnswer = true
-            if tasks[index].calls.isEmpty { tasks[index].planCalls(options, mayDeferPowerOn: context.isCurrent) }
+            if tasks[index].calls.isEmpty { tasks[index].planCalls(options) }
         }
         let task = tasks[index]
         if case .fence(let target, _, let action, _, _) = task.kind, action != .on,
@@ -362,7 +362,6 @@ struct DeviceRunner: Sendable {
         }
         if outcome.ending == .exited(0) || tasks[index].calls[0].mayFail {
             tasks[index].calls.removeFirst()
-            if tasks[index].defersPowerOn, !context.isCurrent, let options { tasks[index].appendPowerOn(options) }
             if tasks[index].calls.isEmpty {
                 return finish(index, tasks[index].defersPowerOn ? .poweredOff : .succeeded, outcome)
             }

@@ -104,12 +104,10 @@ struct DeviceTask: Sendable {
     }
 
     /// Decides which runs of the agent the task needs.
-    ///
-    /// - Parameter mayDeferPowerOn: Whether the members can power the node on after a reboot has powered it off.
-    mutating func planCalls(_ options: DeviceOptions, mayDeferPowerOn: Bool) {
+    mutating func planCalls(_ options: DeviceOptions) {
         let outlets = target.map(options.outlets) ?? [nil]
         let command = options.command(action)
-        defersPowerOn = action == "reboot" && mayDeferPowerOn && options.canSplitReboot
+        defersPowerOn = action == "reboot" && options.canSplitReboot
         // A node with several outlets is down only while all of them are off.
         let isSplit = defersPowerOn || command == "reboot" && outlets.count > 1
         calls = outlets.map { .init(command: isSplit ? "off" : command, outlet: $0) }

@@ -65,7 +65,7 @@ struct EvidenceCollectors: Sendable {
         _ operations: [FencingOperation], _ runner: DeviceRunner, _ context: FencerContext, _ runIDs: inout RunIDSource
     ) -> [Effect] {
         let open = operations.filter {
-            $0.wantsEvidence && context.isCurrent && context.incarnation(of: $0.request.target) == nil
+            $0.wantsEvidence && context.incarnation(of: $0.request.target) == nil
         }
         let activity = EvidenceCollector.Activity(
             fenced: operations.filter { !$0.request.completesReboot }.map(\.request.target),

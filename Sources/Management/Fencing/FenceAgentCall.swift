@@ -60,11 +60,6 @@ struct FenceAgentCall {
     ) -> AgentInvocation? {
         guard let program = AgentReference(.stonith, agent).fenceProgram else { return nil }
         let options = (program.plugin.map { [("plugin", $0)] } ?? []) + options
-        var input: [UInt8] = []
-        // A line break in a value would inject another option.
-        for (name, value) in options where !(name + value).utf8.contains(where: { $0 == 10 || $0 == 13 || $0 == 0 }) {
-            input.append(contentsOf: "\(name)=\(value)\n".utf8)
-        }
         var environment: [AgentInvocation.Variable] = [
             .init("PATH", AgentInvocation.standardPath), .init("LC_ALL", "C"),
             // This makes the agents drop their own timeouts of a few seconds, and rely on ours.
@@ -78,7 +73,7 @@ struct FenceAgentCall {
         return AgentInvocation(
             executables: settings.directories.fenceDirectories.map { "\($0)/\(program.name)" },
             environment: environment,
-            standardInput: input, timeout: timeout, outputLimit: outputLimit)
+            standardInput: fenceAgentInput(options), timeout: timeout, outputLimit: outputLimit)
     }
 
     /// Whether a parameter is meant for the fencer and must not be passed to the agent.

@@ -65,7 +65,6 @@ package struct Fencer: Sendable {
         case .partitionChanged(let partition): return resets.partitionChanged(partition)
         case .operationsSynced(let syncState):
             coordinator.restore(syncState, at: now)
-            if syncState.holdings.isEmpty { holdings.merge(absent: syncState.absent) }
             holdings.merge(syncState.holdings)
             for outcome in syncState.history {
                 remember(outcome, at: history.firstIndex { $0.completed > outcome.completed })

@@ -22,9 +22,6 @@ struct FencerContext {
     let now: Instant
     let wallTime: WallTime
 
-    /// Whether all members speak protocol version 4 or later.
-    var isCurrent: Bool { members.allSatisfy { $0.details != nil } }
-
     /// Returns the number of the current run (incarnation) of a node's daemon, or `nil` if the node is not a member.
     func incarnation(of name: String) -> UInt64? { members.first { $0.name == name }?.incarnation }
 

@@ -194,7 +194,7 @@ struct FencingCoordinator: Sendable {
     {
         var request = last.request
         let pause = (request.delay ?? .zero) + Self.powerOnPauseStep
-        guard request.completesReboot, outcome.result != .succeeded, context.isCurrent,
+        guard request.completesReboot, outcome.result != .succeeded,
             pause <= Self.longestPowerOnPause, let device = last.usedDevices.first
         else { return [] }
         (request.id, request.delay) = (.init("\(request.id)+"), pause)

@@ -248,7 +248,7 @@ package struct FencingOperation: Sendable, Equatable {
         } else if plan.ways[way][call].mayFail {
             advance(context)
         } else {
-            if context.isCurrent { leftOff += plan.devicesOff(in: way, before: call).filter { !leftOff.contains($0) } }
+            leftOff += plan.devicesOff(in: way, before: call).filter { !leftOff.contains($0) }
             way += 1
             call = 0
             beginCall(context)
@@ -280,8 +280,8 @@ package struct FencingOperation: Sendable, Equatable {
 
     private mutating func advance(_ context: FencerContext) {
         call += 1
-        // Recovery does not wait for the node to be powered on. Older releases would leave it off.
-        if call < plan.ways[way].count, !(plan.ways[way][call].mayFail && context.isCurrent) {
+        // Recovery does not wait for the node to be powered on.
+        if call < plan.ways[way].count, !plan.ways[way][call].mayFail {
             beginCall(context)
         } else {
             invariant(hasDeviceSucceeded, "fencing of \(request.target) succeeded although no device did")

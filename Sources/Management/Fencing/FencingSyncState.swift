@@ -2,10 +2,8 @@
 package struct FencingSyncState: Sendable, Equatable {
     /// The pending operations, in the same order on all members.
     package private(set) var operations: [FencingOperation] = []
-    package private(set) var absent: [AbsentNode] = []
-    /// Empty before protocol version 4.
     package private(set) var holdings: [Holding] = []
-    /// The latest outcomes that each member knows, with duplicates. Empty before protocol version 4.
+    /// The latest outcomes that each member knows, with duplicates.
     package var history: [FencingOutcome] = []
     /// For each fencing operation, the names of the members that reported it. A coordinator or executing node that did
     /// not report its own operation must have restarted.
@@ -15,14 +13,13 @@ package struct FencingSyncState: Sendable, Equatable {
 
     /// Adds the state reported by one member.
     package mutating func add(
-        _ operations: [FencingOperation], absent: [AbsentNode], holdings: [Holding] = [], reportedBy name: String
+        _ operations: [FencingOperation], holdings: [Holding] = [], reportedBy name: String
     ) {
         for operation in operations {
             let id = operation.request.id
             if reporters[id] == nil { self.operations.append(operation) }
             reporters[id, default: []].insert(name)
         }
-        self.absent += absent
         self.holdings += holdings
     }
 

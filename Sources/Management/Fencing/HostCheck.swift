@@ -52,7 +52,7 @@ struct HostCheck: Sendable {
         if outcome.ending == .exited(0) {
             // The output has names and aliases, separated by commas, semicolons or whitespace.
             // SNMP agents list an error message as if it were an outlet.
-            let lines = outcome.output.split(separator: "\n").filter { !$0.contains(",No Such ") }
+            let lines = outcome.output.textLines().filter { !$0.contains(",No Such ") }
             let hosts = lines.flatMap { $0.split { $0 == "," || $0 == ";" || $0.isWhitespace } }.map { NodeName($0) }
             lists[task.device] = (Set(hosts), context.now)
             return verdict(on: task, for: target, options, context)

@@ -1,7 +1,7 @@
 /// What a fence agent does that its metadata does not tell. Setup, verification and the fencer all ask this table.
 ///
-/// - Source: fence-agents 4.12.1 and 4.17.0, unless a property names a version. `findings/` has the demonstrations, and
-///   docs/reference/fence-agents.md the table for users.
+/// - Source: fence-agents 4.12.1 and 4.17.0, unless a property names a version. docs/development/workarounds.md has
+///   the evidence, and docs/reference/fence-agents.md the table for users.
 package struct KnownFenceAgent: Sendable {
     /// Given `1,3`, it looks at and switches only outlet 1. It is therefore called once for each outlet.
     package var switchesOneOutlet = false

@@ -1,12 +1,15 @@
 /// A cluster member, as seen by the fencer.
 package struct FencingMember: Sendable, Hashable {
-    /// What a member reports about itself from protocol version 4 on.
+    /// What a member reports about itself.
     package struct Details: Sendable, Hashable {
         package var host: HostIdentity?
         /// Whether the daemon runs with `watchdog_fencing` or a witness.
         package var hasWatchdog: Bool
         /// Whether the daemon has announced its departure, and so runs no more actions.
         package var isDeparting: Bool
+
+        /// What must be assumed of a member that has reported nothing.
+        package static let unknown = Details(host: nil, hasWatchdog: true)
 
         package init(host: HostIdentity?, hasWatchdog: Bool, isDeparting: Bool = false) {
             self.host = host
@@ -18,27 +21,12 @@ package struct FencingMember: Sendable, Hashable {
     package var name: String
     /// A number that identifies the current run (incarnation) of the node's daemon. It changes at every start.
     package var incarnation: UInt64
-    package var details: Details?
+    package var details: Details
 
-    package init(_ name: String, incarnation: UInt64, details: Details? = nil) {
+    package init(_ name: String, incarnation: UInt64, details: Details = .unknown) {
         self.name = name
         self.incarnation = incarnation
         self.details = details
-    }
-}
-
-/// What a member knows about a node that is not a member. From protocol version 4 on, ``Holding`` replaces it.
-package struct AbsentNode: Sendable, Hashable {
-    package var name: String
-    /// The number of the last known run (incarnation) of the node's daemon, or `nil` if the node was never seen.
-    package var incarnation: UInt64?
-    /// Whether the node is known to be down, because it was fenced or an administrator confirmed that it is down.
-    package var hasEnded: Bool
-
-    package init(_ name: String, incarnation: UInt64?, hasEnded: Bool) {
-        self.name = name
-        self.incarnation = incarnation
-        self.hasEnded = hasEnded
     }
 }
 

@@ -31,7 +31,7 @@ package struct NetworkMap: Sendable, Equatable {
 
     /// All configured nodes, in ascending order of their IDs.
     package var nodes: [Node]
-    /// A node that is not running, or that runs Corosync or Lockstep 1.0.0, has no paths of its own.
+    /// A node that is not running, or that runs Corosync, has no paths of its own.
     package var paths: [Path]
 
     package init(nodes: [Node] = [], paths: [Path] = []) {

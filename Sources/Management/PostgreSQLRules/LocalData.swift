@@ -1,3 +1,4 @@
+internal import Basics
 package import CIBReading
 
 /// A file in the data directory that vouches for it. It tells the copy that the record names from any other.
@@ -6,7 +7,7 @@ package struct DataLabel: Sendable, Hashable {
 
     /// Distinguishes the label from one that was copied with another node's data.
     package var node: String
-    /// A random word, which is new after each repair.
+    /// A random word, which is new after each repair. It is empty for data that was labeled in the first format.
     package var copy: String
     package var era: UInt64
     /// The latest record that this node has written. It survives even if an older CIB wins a merge.
@@ -26,8 +27,8 @@ package struct DataLabel: Sendable, Hashable {
 
 extension DataLabel: LosslessStringConvertible {
     package var description: String {
-        NamedWords(["node": node, "copy": copy, "era": era.description, "repair": repair?.rawValue]).text + "\n"
-            + (written.map { "\($0)\n" } ?? "")
+        NamedWords(["node": node, "copy": copy, "era": era.description, "repair": repair?.rawValue]).text
+            + " \(StoredFormat.dataLabel.word)\n" + (written.map { "\($0)\n" } ?? "")
     }
 
     package init?(_ text: String) {

@@ -32,7 +32,7 @@ extension ClusterFacts {
         if let defect = data.defect(on: node, for: record) { return .data(defect) }
         guard record.holders.contains(node) else { return .notHolder }
         guard record.admits(timeline: data.timeline) else { return .data(.otherTimeline) }
-        guard record.isChoice || record.copies[node] == data.label?.copy, position >= confirmedPosition else {
+        guard record.isChoice || record.copy(of: node) == data.label?.copy, position >= confirmedPosition else {
             return .olderCopy
         }
         return hasLatestRecord ? nil : .unconfirmed(possiblyNewerNodes)

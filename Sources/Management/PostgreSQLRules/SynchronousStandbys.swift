@@ -106,7 +106,7 @@ package struct SynchronousStandbys: Sendable, Hashable {
         let awaited = view.awaited?.nodes ?? []
         let recorded = record.standbys.filter { node in
             awaited.contains(node) && !view.impersonated.contains(node)
-                && cluster.reports[node]?.copy.map { $0 == record.copies[node] } != false
+                && cluster.reports[node]?.copy.map { $0 == record.copy(of: node) } != false
         }
         var staying = awaited.filter(healthy.contains)
         if policy.mode == .strict, staying.isEmpty, ready.isEmpty {

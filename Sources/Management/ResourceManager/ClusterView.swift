@@ -40,9 +40,6 @@ struct ClusterView {
     let hasApplications: Bool
     /// What the witness allows this node to do, or `nil` if there is no witness.
     let witness: WitnessStanding?
-    /// The protocol version that all members support (docs/development/protocol.md). It is the oldest one while
-    /// they are negotiating.
-    let protocolVersion: ProtocolVersion
     let now: Instant
     let wallTime: WallTime
 

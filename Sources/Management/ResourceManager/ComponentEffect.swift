@@ -38,8 +38,6 @@ enum ComponentEffect {
     case applicationFailed(String)
     /// Evaluates the configuration's rules again, if it has any.
     case reevaluateRules
-    /// Leaves the group, as the last step of a clean shutdown.
-    case depart
 
     // The remaining cases complete a client request.
 

@@ -13,7 +13,6 @@ extension ResourceManagerNode {
     }
 
     mutating func tellReplica(_ event: CIBReplica.Event) {
-        replica.protectsRecords = channel.version ?? 0 >= 4
         for effect in replica.receive(event) {
             switch effect {
             case .send(let message): perform(channel.send(.replica(message)))

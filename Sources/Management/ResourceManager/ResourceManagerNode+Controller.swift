@@ -83,9 +83,6 @@ extension ResourceManagerNode {
             send(fencing.message(requesting: request, in: cluster))
         case .permitShutdown(let name):
             guard let node = cluster.node(named: name) else { return }
-            if cluster.protocolVersion < 4 {
-                change(NodeStates.expectedDown(.init(id: node, name: name)), for: .controller)
-            }
             send(.shutDown(node))
         case .clearFailCount(let resource, let name):
             guard let node = cluster.stateOwner(named: name) else { return }
@@ -102,7 +99,7 @@ extension ResourceManagerNode {
         case .retry(let resource, let nodes): retry(resource, on: nodes)
         case .announceRetries(let retries):
             // The status shows only a few of them, and this message is repeated after every scheduler run.
-            if cluster.protocolVersion >= 4 { send(.retriesPlanned(Array(retries.prefix(100)))) }
+            send(.retriesPlanned(Array(retries.prefix(100))))
         case .markGuestsDown(let names):
             change(names.flatMap { RemoteNodeState($0, in: cluster).fenced() }, for: .controller)
         case .setAttributes(let attributes, let name):

@@ -5,14 +5,6 @@ import Replication
 
 // Routes the steps of joining. See `Joining`.
 extension ResourceManagerNode {
-    /// Adds what the members must know about this node's operations to its `Hello` message.
-    func addOperations(to hello: inout Hello) {
-        hello.actions = transitions.inFlight.entries.filter { $0.node == settings.node }
-        guard membership.joining.expectsJoin(in: cluster) else { return }
-        let report = JoinReport(of: settings.node, membership.joining.before, in: cluster)
-        hello.history = report.history(from: operations.inventory) + report.attributesForHello
-    }
-
     /// On the DC, asks the members whose state the CIB may lack to report it.
     mutating func inviteMembers() {
         let cluster = cluster
@@ -54,8 +46,6 @@ extension ResourceManagerNode {
         for resource in own.cleanedResources { tellExecutor(of: nil, .historyForgotten(resource: resource)) }
         edits += own.operations(from: operations.inventory)
         change(edits + NodeStates.joined(settings.node), for: .joinReport)
-        // The DC has not waited for the report.
-        if cluster.protocolVersion < 4 { send(.reconsider(reason: "\(settings.nodeName) updated its history")) }
     }
 
     /// Handles the outcome of this node's report.

@@ -71,9 +71,7 @@ extension ResourceManagerNode {
 
     /// Tells the members what this node remembers. It may be the only one that has seen those definitions.
     mutating func shareDeletedResources() {
-        if !configuration.deleted.isEmpty, cluster.protocolVersion >= 4 {
-            send(.deletedResources(configuration.deleted.element))
-        }
+        if !configuration.deleted.isEmpty { send(.deletedResources(configuration.deleted.element)) }
     }
 
     /// Forgets the deleted resources that no node is known to run. Call this only while the cluster is idle.

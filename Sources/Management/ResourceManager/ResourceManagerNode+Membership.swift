@@ -19,7 +19,7 @@ extension ResourceManagerNode {
             attributes.addState(of: settings.node, hosted: remotes.connected, to: &hello)
             fencing.addState(to: &hello, in: cluster)
             detection.addState(to: &hello)
-            addOperations(to: &hello)
+            hello.actions = transitions.inFlight.entries.filter { $0.node == settings.node }
             send(.hello(hello))
             perform(health.reportClock(at: now, wallTime: wallTime))
         }
@@ -32,15 +32,14 @@ extension ResourceManagerNode {
         health.setProcessors(Int(hello.processors), of: cluster.name(of: sender.node))
         attributes.merge(hello, from: sender.node)
         detection.merge(hello, from: sender.node)
-        if let actions = hello.actions { transitions.actionsReported(actions, on: sender.node) }
-        for action in hello.actions ?? [] { expectArrival(of: action.request) }
+        transitions.actionsReported(hello.actions, on: sender.node)
+        for action in hello.actions { expectArrival(of: action.request) }
         if fencing.register(hello.registered) { evaluateRules() }
         let (established, effects) = membership.helloDelivered(hello, from: sender, in: cluster)
         perform(effects)
         guard let change = established else { return }
         attributes.membershipEstablished()
-        let interrupted = change.lost.filter(transitions.inFlight.hasDelivered).map { cluster.name(of: $0) }
-        fencing.membershipEstablished(membership.reportedFencingStates, interrupted: interrupted)
+        fencing.membershipEstablished(membership.reportedFencingStates)
         transitions.membershipEstablished(abandoning: membership.record(change, in: cluster))
         // A node that was away may have missed a change of a secret, or may have the latest one.
         if !change.joined.isEmpty { emit(.readSecrets) }

@@ -202,9 +202,9 @@ extension ResourceManagerNode {
         }
     }
 
-    /// Returns the identity of the migration that a request begins, if it begins one and all members know identities.
+    /// Returns the identity of the migration that a request begins, if it begins one.
     func migration(begunBy request: OperationRequest) -> String? {
-        request.operation == "migrate_to" && cluster.protocolVersion >= 4 ? request.transitionKey : nil
+        request.operation == "migrate_to" ? request.transitionKey : nil
     }
 
     /// Makes this node, or a remote node that it is connected to, hold a resource that a request migrates there.

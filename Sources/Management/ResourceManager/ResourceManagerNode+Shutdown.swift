@@ -50,7 +50,7 @@ extension ResourceManagerNode {
         // An action that has overtaken the notice makes it void. The node sends another when the action is done.
         guard notice.stage == .final, !transitions.inFlight.hasDelivered(on: node) else { return }
         fencing.departed(node, notice, in: cluster)
-        if node == settings.node { perform([.depart]) }
+        if node == settings.node { perform(lifecycle.depart(ring: channel.view?.ring, in: cluster)) }
     }
 
     /// On the DC, brings the CIB up to date with the resources that absent nodes have left running.

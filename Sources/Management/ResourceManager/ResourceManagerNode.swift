@@ -123,7 +123,7 @@ package struct ResourceManagerNode: Sendable {
             ring: quorum.view?.ring.sequence ?? 0, holdings: fencing.fencer.holdings,
             clocks: health.clocks,
             hasApplications: fencing.hasApplications, witness: quorum.view?.witness,
-            protocolVersion: channel.version ?? ClusterMessage.versions.lowerBound, now: now, wallTime: wallTime)
+            now: now, wallTime: wallTime)
     }
 
     // MARK: - Events
@@ -241,9 +241,7 @@ package struct ResourceManagerNode: Sendable {
             case .publish(let kind): publish(kind)
             case .exit(let reason): exit(reason)
             case .send(let message): send(message)
-            case .change(let operations, let requester):
-                if requester == .ownHistory { membership.joining.resultRecorded() }
-                change(operations, for: requester)
+            case .change(let operations, let requester): change(operations, for: requester)
             case .controller(let event): control(event)
             case .fencer(let event): tellFencer(event)
             case .orderFencing(let request): orderFencing(request)
@@ -263,7 +261,6 @@ package struct ResourceManagerNode: Sendable {
             case .respondWithNetwork(let id): emit(.respond(id, .network(networkMap)))
             case .changeFiles(let change, let id): perform(clusterFiles.propose(change, for: id, in: cluster))
             case .beginShutdown(let leavesLast): beginShutdown(leavesLast: leavesLast)
-            case .depart: perform(lifecycle.depart(ring: channel.view?.ring, in: cluster))
             }
         }
     }

@@ -1,4 +1,6 @@
+package import Basics
 package import CIB
+internal import CIBReading
 internal import Glibc
 package import Linux
 internal import XMLTree
@@ -111,6 +113,15 @@ extension CIBFileStore {
         case foreign(String)
     }
 
+    /// Throws if a later release has written `cib.xml`. Unlike `load`, it changes no file.
+    package func requireReadableFormat() throws(NewerFormat) {
+        // Searching is much faster than parsing.
+        guard let text = try? readStoredFile(path("cib.xml")), text.contains(ConfigurationFormat.option.utf8),
+            let configuration = (try? XMLElement(parsing: text))?.child("configuration")
+        else { return }
+        try ConfigurationFormat.requireReadable(configuration, of: path("cib.xml"))
+    }
+
     /// Loads the newest intact copy: `cib.xml`, or else the latest intact backup.
     ///
     /// A damaged `cib.xml` is renamed to `cib.xml.damaged`, so that the administrator can inspect it.
@@ -191,7 +202,9 @@ extension CIBFileStore {
         do throws(SystemCallFailure) {
             guard let text = try readStoredFile(path(name)) else { return .absent }
             let root: XMLElement
-            do throws(XMLFailure) { root = try XMLElement(parsing: text) } catch { return .damaged(error.description) }
+            do throws(XMLFailure) { root = try XMLElement(parsingOwn: text) } catch {
+                return .damaged(error.description)
+            }
             let document: CIBDocument
             do throws(CIBFailure) { document = try CIBDocument(root) } catch { return .damaged(error.description) }
             if let recorded = try readStoredFile(path(name + ".sig")) {

@@ -352,10 +352,10 @@ private struct ConfigurationEditor {
     }
 
     private mutating func set(_ key: String, in section: Section, to value: String?) {
+        let nested = Set(sections.filter { $0.depth == section.depth + 1 }.flatMap(\.lines))
         let present = section.lines.filter { line in
             let parts = lines[line]?.split(separator: ":", maxSplits: 1) ?? []
-            return parts.first?.trimmed == key[...] && parts.count == 2
-                && !sections.contains { $0.depth > section.depth && $0.lines.contains(line) }
+            return parts.first?.trimmed == key[...] && parts.count == 2 && !nested.contains(line)
         }
         guard let value else { return present.forEach { lines[$0] = nil } }
         guard let last = present.last else {

@@ -2,6 +2,9 @@ package import Basics
 
 /// The settings of a cluster: corosync.conf(5) as typed values.
 package struct ClusterSettings: Sendable, Equatable {
+    /// The size limit for corosync.conf. A real one has a few kilobytes, so anything larger is the wrong file.
+    package static let fileSizeLimit = 4 << 20
+
     /// The name of the file that the settings came from, for use in messages.
     package var file: String
     package var totem = TotemSettings()

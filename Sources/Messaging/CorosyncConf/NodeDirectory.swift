@@ -42,8 +42,6 @@ package struct NodeDirectory: Sendable, Equatable {
     package var ring: String { state + "/ring" }
     /// The directory for saved scheduler inputs.
     package var schedulerInputs: String { state + "/pengine" }
-    /// The directory for the results of agent operations, which the daemon reads back after a restart.
-    package var operations: String { state + "/operations" }
     /// The report of the daemon's latest crash.
     package var daemonCrashReport: String { state + "/crash-daemon.txt" }
     /// The report of the latest crash of the scheduler's process.
@@ -91,7 +89,7 @@ package struct NodeDirectory: Sendable, Equatable {
 
     /// Directories that must exist before a daemon can run, parents first, with their modes.
     package var directories: [(path: String, mode: UInt32)] {
-        [(state, 0o700), (cib, 0o700), (ring, 0o700), (schedulerInputs, 0o700), (operations, 0o700)]
+        [(state, 0o700), (cib, 0o700), (ring, 0o700), (schedulerInputs, 0o700)]
             + [(run, 0o755), (runningActions, 0o700), (agentState, 0o755), (logs, 0o750)]
     }
 }

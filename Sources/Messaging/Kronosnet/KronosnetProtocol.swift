@@ -23,7 +23,7 @@ package struct KronosnetProtocol {
         static let defaultPathInterval: Duration = .seconds(30)
         /// A fixed MTU for all links, in bytes; `nil` enables path MTU discovery.
         package var fixedMTU: Int?
-        /// Whether to relay and report links if there is a `lap`. Tests turn this off to imitate Lockstep 1.0.0.
+        /// Whether to relay and report links if there is a `lap`. Tests turn this off to imitate Corosync.
         package var canRelay = true
 
         package init(node: UInt16) { self.node = node }

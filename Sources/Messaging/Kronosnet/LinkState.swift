@@ -4,7 +4,7 @@ internal import Basics
 struct LinkState {
     var parameters: LinkParameters
     var health: LinkHealth
-    /// `nil` if the peer runs Corosync or Lockstep 1.0.0. The link then counts as good whenever it is up.
+    /// `nil` if the peer runs Corosync. The link then counts as good whenever it is up.
     var quality: LinkQuality?
     var path = PathMTUDiscovery()
     var counters = LinkCounters()

@@ -113,7 +113,7 @@ enum Packet: Equatable {
         /// sender's sequence number.
         var isTimed: Bool
         /// In a pong, the number of pings that the responder has received, modulo ``WireFormat/arrivalModulus``; `nil` if
-        /// it runs Corosync or Lockstep 1.0.0.
+        /// it runs Corosync.
         var arrivals: UInt8?
     }
 

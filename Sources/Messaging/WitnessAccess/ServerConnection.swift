@@ -76,8 +76,9 @@ final class ServerConnection {
     private func currentKey() throws(WitnessFailure) -> WitnessKey {
         if let key, !hasFailed { return key }
         var problem = "it does not contain 64 hexadecimal digits"
-        do { key = WitnessKey(text: try File.readText(keyFile, limit: WitnessKey.fileLimit)) ?? key } catch {
-            problem = error.reason
+        do { key = WitnessKey(text: try UserText.decode(File.read(keyFile, limit: WitnessKey.fileLimit))) ?? key } catch
+        {
+            problem = (error as? SystemCallFailure)?.reason ?? "\(error)"
         }
         guard let key else { throw WitnessFailure(description: "the key file \(keyFile) is unreadable (\(problem))") }
         return key

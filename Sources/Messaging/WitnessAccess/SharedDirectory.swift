@@ -1,3 +1,4 @@
+internal import Basics
 internal import Glibc
 internal import Linux
 internal import WitnessProtocol
@@ -34,11 +35,17 @@ final class SharedDirectory {
     }
 
     func exchange(_ request: WitnessRequest) throws(WitnessFailure) -> WitnessRecord? {
-        do {
-            let current = try latest()
-            guard let new = request.applied(to: current.record), new != current.record else { return current.record }
-            return try write(new, after: current)
-        } catch {
+        let current = try reportingFailure { () throws(SystemCallFailure) in try latest() }
+        do { try WitnessRecordFile.requireReadable(current.bytes, at: file(current.serial)) } catch {
+            throw WitnessFailure(description: error.description)
+        }
+        guard let new = request.applied(to: current.record), new != current.record else { return current.record }
+        return try reportingFailure { () throws(SystemCallFailure) in try write(new, after: current) }
+    }
+
+    private func reportingFailure<Value>(_ work: () throws(SystemCallFailure) -> Value) throws(WitnessFailure) -> Value
+    {
+        do { return try work() } catch {
             // The operation is left out, because it has a random file name and the text should not change.
             throw WitnessFailure(
                 description: Directory.exists(path) || error.code != ENOENT

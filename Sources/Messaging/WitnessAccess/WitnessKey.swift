@@ -1,3 +1,4 @@
+internal import Basics
 internal import PacketCryptography
 
 /// The secret that a cluster shares with its witness server.
@@ -11,9 +12,9 @@ package struct WitnessKey: Sendable, Equatable {
 
     /// Parses 64 hexadecimal digits, which may be surrounded by white space.
     package init?(text: String) {
-        let words = text.split(whereSeparator: \.isWhitespace)
-        guard words.count == 1, words[0].utf8.count == 64 else { return nil }
-        let digits = words[0].compactMap(\.hexDigitValue)
+        let word = text[...].trimmed
+        guard word.utf8.count == 64 else { return nil }
+        let digits = word.compactMap(\.hexDigitValue)
         guard digits.count == 64 else { return nil }
         bytes = stride(from: 0, to: 64, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
     }

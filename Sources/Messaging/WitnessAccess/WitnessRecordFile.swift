@@ -1,11 +1,12 @@
-internal import Basics
+package import Basics
 package import WitnessProtocol
 
 /// The content of a file that holds a witness's record.
 package struct WitnessRecordFile: Sendable, Equatable {
     /// More than the length of an intact file, so that reading this much reveals extra bytes.
     package static let readLimit = 128
-    private static let magic = Array("LSWR\u{1}".utf8)
+    private static let name = Array("LSWR".utf8)
+    private static let magic = name + [UInt8(StoredFormat.witnessRecord.version)]
 
     package var record: WitnessRecord
     /// Tells this file from others with the same record. A server stores the inode number and creation time here.
@@ -14,6 +15,12 @@ package struct WitnessRecordFile: Sendable, Equatable {
     package init(record: WitnessRecord, identity: UInt128) {
         self.record = record
         self.identity = identity
+    }
+
+    /// Throws if a later release has written a file. It would otherwise count as damaged, and be replaced.
+    package static func requireReadable(_ bytes: [UInt8], at path: String) throws(NewerFormat) {
+        guard bytes.starts(with: name), let version = bytes.dropFirst(name.count).first else { return }
+        try StoredFormat.witnessRecord.requireReadable(String(version), of: path)
     }
 
     /// Decodes a file, or returns `nil` if it is damaged.

@@ -1,3 +1,4 @@
+internal import Basics
 internal import CLinux
 internal import CorosyncConf
 internal import Glibc
@@ -75,16 +76,17 @@ struct StateDirectory: Sendable {
     // MARK: - Records
 
     /// Returns a cluster's record, or `nil` if its file is missing or damaged.
-    func record(of cluster: String) throws(SystemCallFailure) -> WitnessRecord? {
+    ///
+    /// - Throws: `SystemCallFailure` or `NewerFormat`.
+    func record(of cluster: String) throws -> WitnessRecord? {
         do {
             let file = try File(recordFile(cluster), flags: O_RDONLY)
-            guard var stored = WitnessRecordFile(bytes: try file.read(upTo: WitnessRecordFile.readLimit)) else {
-                return nil
-            }
+            let bytes = try file.read(upTo: WitnessRecordFile.readLimit)
+            try WitnessRecordFile.requireReadable(bytes, at: recordFile(cluster))
+            guard var stored = WitnessRecordFile(bytes: bytes) else { return nil }
             stored.record.isRestored = try stored.identity != Self.identity(of: file)
             return stored.record
-        } catch {
-            guard error.code == ENOENT else { throw error }
+        } catch let error as SystemCallFailure where error.code == ENOENT {
             return nil
         }
     }

@@ -128,7 +128,7 @@ struct WitnessCommand: ParsableCommand {
 
     private func add(_ cluster: String) throws {
         let input = try File.input("-").read(upTo: WitnessKey.fileLimit)
-        guard let key = WitnessKey(text: String(decoding: input, as: UTF8.self)) else {
+        guard let key = WitnessKey(text: try UserText.decode(input)) else {
             throw ValidationError("standard input must contain the cluster's key, as 64 hexadecimal digits")
         }
         try Directory.create(state.path, mode: 0o700, isDurable: true)
@@ -155,7 +155,7 @@ struct WitnessCommand: ParsableCommand {
             }
             let owner: String
             do { owner = try state.record(of: cluster)?.summary ?? (written == nil ? "no record" : "damaged") } catch {
-                owner = "unreadable (\(error.reason))"
+                owner = "unreadable (\((error as? SystemCallFailure)?.reason ?? "written by a newer release"))"
             }
             rows.append([cluster, owner, written.map { CivilTime(epoch: $0).description } ?? "never"])
         }

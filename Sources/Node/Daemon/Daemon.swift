@@ -3,6 +3,7 @@ internal import CLinux
 internal import CorosyncConf
 internal import Glibc
 internal import Linux
+internal import StateStorage
 internal import Transport
 internal import XMLTree
 
@@ -45,6 +46,15 @@ package enum Daemon {
         for (link, address) in settings.transport?.missingAddresses ?? [] {
             complain(LinkAddressMonitor.warning(link: link, address))
         }
+        try settings.directory.requireReadableFormats()
+        // The commands of every release run this check before they restart a daemon.
+        if settings.cluster.lockstep.runsResourceManager, case let files = settings.directory,
+            RunningRelease.isTooOld(lock: files.lock, runDirectory: files.run, journal: files.runningActions)
+        {
+            // They show only the last line.
+            let steps = RunningRelease.steps.joined(separator: "; ")
+            throw DaemonFailure(.unavailable, "\(RunningRelease.problem). To upgrade, run: \(steps)")
+        }
         let count = settings.cluster.nodes.count
         let protection = settings.transport?.protection.map {
             "\($0.choice.cipher.rawValue)/\($0.choice.hash.rawValue)"
@@ -62,6 +72,7 @@ package enum Daemon {
         do { try EventLoop.blockSignals(Node.signals) } catch { throw DaemonFailure(.system, error.description) }
         loadLibXML2()
         let settings = try NodeSettings(options)
+        try settings.directory.requireReadableFormats()
         try settings.directory.createDirectories()
         let lock = try NodeLock(path: settings.directory.lock)
         defer { withExtendedLifetime(lock) {} }
@@ -73,6 +84,7 @@ package enum Daemon {
         }
         do {
             try settings.directory.discardDestroyedCluster(log: log)
+            settings.directory.stateFormats(log: log)
             try Node(settings, options: options, log: log).run()
             log.notice("lockstepd \(lockstepVersion) has stopped")
             return 0

@@ -615,7 +615,7 @@ extension Node {
                 )
             }
         }
-        let text = try File.readText(file, limit: NodeSettings.configurationLimit)
+        let text = try NodeSettings.readText(file)
         let content = try ClusterSettings.text(text, file: file, after: change)
         if case .setKey(let key) = change.step { return (try settings.pathForNewKey(), key, true) }
         return (file, Array(content.utf8), false)

@@ -63,6 +63,13 @@ package func applicationRisks(_ catalog: ApplicationCatalog, _ activity: NodeSta
             lines.append(
                 "\(id) has no constraint that keeps it on the node with its data. To correct that, run: \(command)")
         }
+        if application.dataPolicy == .shared, application.mounts.isEmpty, !application.workload.hasVolumes {
+            let paths = catalog.firstFormatDataPaths(of: id)
+            lines.append(
+                "\(id) would also start where its shared storage is not mounted. To correct that, run: \(command) "
+                    + "--data shared --data-path \((paths.isEmpty ? ["DIRECTORY"] : paths).joined(separator: " --data-path "))"
+            )
+        }
         if case (.failed, let phrase)? = catalog.failover(of: application, activity) {
             lines.append(
                 "\(id) may not survive a failure, because its \(phrase). After fixing the cause, run: \(command) --try")

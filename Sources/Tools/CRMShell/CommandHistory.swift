@@ -1,4 +1,5 @@
 internal import AccessControl
+internal import Basics
 internal import CRMCommands
 internal import ToolSupport
 
@@ -25,7 +26,7 @@ struct CommandHistory {
     /// Returns the most recent lines from previous sessions.
     func lines() -> [String] {
         guard fileExists(path), let content = try? readFile(path) else { return [] }
-        let lines = String(decoding: content, as: UTF8.self).split(separator: "\n").map(String.init)
+        let lines = String(decoding: content, as: UTF8.self).textLines().map(String.init)
         let recent = Array(lines.suffix(Self.limit))
         // Truncate only occasionally, because other sessions append to the same file.
         if lines.count > 2 * Self.limit {

@@ -1,4 +1,5 @@
 internal import Basics
+internal import CRMCommands
 internal import CRMSyntax
 internal import CommandSession
 internal import ToolSupport
@@ -25,13 +26,27 @@ func rereadArguments(_ words: [String]) throws(CommandFailure) -> [String] {
         let isXPath = word.hasPrefix("xpath:/")
         return word.contains(" ") || isXPath || word.isEmpty ? shellWord(word) : word
     }
-    do { return try splitLines(parts.joined(separator: " ")).flatMap { $0.words } } catch {
+    let statements = LineSplitter.statements(in: parts.joined(separator: " "), from: .arguments)
+    if let failure = statements.last?.failure {
+        // Past a limit, there are no words.
+        if statements.last?.words.isEmpty == true { throw failure }
         throw .usage(
             "the arguments contain an unterminated quote",
             advice:
                 "To pass a quote as part of a value, put a backslash before it, or call \"lockstep\" instead of \"crm\"."
         )
     }
+    return statements.flatMap(\.words)
+}
+
+/// Returns the arguments, which begin with the level, without what a web page has added to a configuration statement.
+///
+/// - Throws: If a value may have been changed by pasting it.
+func cleanArguments(_ words: [String], of level: CommandLevel, _ session: Session) throws(CommandFailure) -> [String] {
+    guard level.name == configureLevel.name, words.count > 2 else { return words }
+    let keyword = level.command(Abbreviations(session).expanded(words[1], in: level))?.name
+    guard let keyword, statementKeywords.contains(keyword) else { return words }
+    return [words[0]] + (try statementWords(ofArguments: Array(words.dropFirst())))
 }
 
 /// `options NAME VALUE` and `options set NAME VALUE`: sets one of crmsh's preferences for the rest of a script.

@@ -90,7 +90,7 @@ struct ManualPage {
 let manualCommand = Command("__man", "Print a manual page", words: [.anything]) { session, arguments in
     guard let name = arguments.word(0) else { return session.console.write(manual(session)) }
     var lines: [String] = []
-    while let line = session.console.readLine() { lines.append(line) }
+    while let line = try session.console.readLine() { lines.append(line) }
     // ArgumentParser puts a label before the first sentence.
     if let first = lines.first { lines[0] = String(first.trimmingPrefix("OVERVIEW: ")) }
     // For a program that is not in the command tables, use the first sentence of its help as the summary.

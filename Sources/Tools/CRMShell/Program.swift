@@ -39,7 +39,7 @@ package func runProgram(
 func requestedColorUse(in arguments: [String]) -> Bool? {
     var usesColor: Bool?
     for (word, next) in zip(arguments, arguments.dropFirst() + [""]) {
-        switch (word.replacing("--colour", with: "--color"), next) {
+        switch (word, next) {
         case ("--color=always", _), ("--color", "always"), ("-D", "color-always"): usesColor = true
         case ("--color=never", _), ("--color", "never"), ("-D", "plain"), ("--display", "plain"),
             ("--display=plain", _):
@@ -61,11 +61,12 @@ private func standardConsole(
     let lines = ShellLineReader(history: CommandHistory(environment)) { streams.write($0, to: STDOUT_FILENO) }
     // Prompt on standard error, because standard output may be redirected.
     let readHidden = { (prompt: String) in readHiddenLine(prompt: prompt) { streams.write($0, to: STDERR_FILENO) } }
+    let input = StandardInput()
     let canEdit = isTerminal && isatty(STDIN_FILENO) == 1 && environment["TERM"].map { $0 != "dumb" } == true
     return Console(
         isTerminal: isTerminal, usesColor: usesColor, width: terminalWidth(of: STDOUT_FILENO) ?? 80,
         messageWidth: terminalWidth(of: STDERR_FILENO),
-        source: { isatty(STDIN_FILENO) == 1 ? readTerminalLine() : readLine(strippingNewline: true) },
+        source: { () throws(CommandFailure) in isatty(STDIN_FILENO) == 1 ? readTerminalLine() : try input.nextLine() },
         editor: canEdit ? { lines.read(prompt: $0, completions: $1) } : nil,
         secretReader: isatty(STDIN_FILENO) == 1 ? readHidden : nil,
         sink: { stream, text in streams.write(text, to: stream == .output ? STDOUT_FILENO : STDERR_FILENO) })

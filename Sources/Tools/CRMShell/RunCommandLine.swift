@@ -1,4 +1,5 @@
 internal import APIClient
+internal import BZip2
 internal import Basics
 internal import CRMCommands
 internal import CRMSyntax
@@ -36,6 +37,10 @@ package func runCommandLine(_ words: [String], _ session: Session, asCrmsh: Bool
             session.actsAsCrmsh = true
             // crmsh has no time limit, and resources may take minutes to stop.
             session.options.waitLimit = 86_400
+        }
+        if let level = commandLevel(named: first) { rest = try cleanArguments(rest, of: level, session) }
+        if session.actsAsCrmsh {
+            try refuseRereadSecret(in: rest, level: commandLevel(named: first), session)
             // Lockstep's own `cib` commands take XML and XPath expressions.
             if first != "cib" { rest = try rereadArguments(rest) }
         }
@@ -52,6 +57,18 @@ package func runCommandLine(_ words: [String], _ session: Session, asCrmsh: Bool
         try rest.isEmpty ? runShell(session) : runWords(rest, session)
     }
     return session.actsAsCrmsh && status != 0 ? ExitCode.failure.rawValue : status
+}
+
+/// Refuses a secret from which crmsh's second reading of the arguments would remove something. It is unclear whether a
+/// quote or a backslash was meant to be part of it.
+private func refuseRereadSecret(in words: [String], level: CommandLevel?, _ session: Session) throws(CommandFailure) {
+    guard level?.name == resourceLevel.name, words.count > 1,
+        Abbreviations(session).expanded(words[1], in: level) == "secret", let verb = words.firstIndex(of: "set"),
+        case let given = Array(words[verb...]), (try? rereadArguments(given)) != given
+    else { return }
+    throw .usage(
+        "the secret has a quote, backslash or other character that crm does not take literally",
+        advice: "Nothing was changed. Give the secret on standard input, or call \"lockstep\" instead of \"crm\".")
 }
 
 /// crmsh's options for its own debugging, reports and scripts.
@@ -97,24 +114,26 @@ private func applyLeadingOptions(_ given: Arguments, _ session: Session) throws 
     for file in given.all("file") where !file.isEmpty {
         // In crmsh, this is a command file. A file with XML, which may be compressed, is used as the CIB instead.
         let content = try readFile(file)
-        if isXML(content) || content.starts(with: "BZh".utf8) {
-            session.options.place = .file(file)
-        } else {
-            script = (file, String(decoding: content, as: UTF8.self))
-        }
+        do throws(TextFailure) {
+            if !isBZip2(content), case .text(let text) = try TextOrXML(content) {
+                script = (file, text)
+            } else {
+                session.options.place = .file(file)
+            }
+        } catch { throw CommandFailure(error, in: inputName(file)) }
     }
     return script
 }
 
 /// Runs a command given as words: `resource move web n2`, `status`, `configure primitive …`.
 func runWords(_ words: [String], _ session: Session) throws {
-    // Split a statement passed as a single argument: `crm configure "primitive …"`.
     var words = words
-    if words.count == 2, words[1].contains(" "), let line = try splitLines(words[1]).first?.words {
-        words = [words[0]] + line
-    }
     guard let first = words.first.map({ Abbreviations(session).expanded($0) }) else { return }
     if let level = commandLevel(named: first) {
+        // Split a statement passed as a single argument: `crm configure "primitive …"`.
+        if words.count == 2, words[1].contains(" "), let line = try splitLines(words[1]).first?.words {
+            words = [words[0]] + line
+        }
         let namesNoCommand = words.dropFirst().first.map { $0.hasPrefix("--") && $0 != "--help" } ?? true
         if let name = level.defaultCommand, namesNoCommand { words.insert(name, at: 1) }
         guard words.count > 1 else { return try runShell(session, startingAt: level) }
@@ -137,7 +156,7 @@ func runWords(_ words: [String], _ session: Session) throws {
             "\(session.programName) \($0.name) \(first)"
         }
         throw CommandFailure.usage(
-            "unknown command \"\(first)\"",
+            "unknown command \"\(excerpt(first))\"",
             advice: homes.isEmpty
                 ? suggestion(for: first, among: topLevelWords(session))
                     ?? "To list the commands, run: \(session.programName) help"
@@ -175,7 +194,7 @@ func run(_ words: ArraySlice<String>, in level: CommandLevel, _ session: Session
         try refuseAmbiguity(of: first, in: level, session)
         let known = level.commands.flatMap { [$0.name] + $0.aliases }
         throw CommandFailure.usage(
-            "\(level.name): unknown command \"\(first)\"",
+            "\(level.name): unknown command \"\(excerpt(first))\"",
             advice: suggestion(for: first, among: known)
                 ?? "To list the commands, run: \(session.programName) help \(level.name)")
     }
@@ -190,6 +209,9 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
             advice: error.advice ?? "For usage, run: \(session.programName) help \(subject)")
     }
     if arguments.has("help") { return session.console.write(help(for: command, subject: subject, session)) }
+    if command.programPosition == nil, !arguments.has("force") {
+        try refusePastedArguments(Array(words), of: subject, session)
+    }
     if let word = command.surplus(in: arguments).first {
         let forms = command.usage.map { trimmed("\(session.programName) \(subject) \($0)") }
         throw CommandFailure.usage(

@@ -25,33 +25,37 @@ func runShell(_ session: Session, startingAt level: CommandLevel? = nil) throws 
     var shell = Shell(session, level, isInteractive: session.console.readsTerminal)
     let console = session.console
     var pending = ""
+    var splitter = LineSplitter()
     var lineNumber = 0
     while !shell.isDone {
-        let prompt = pending.isEmpty ? shell.prompt : "   > "
-        let before = pending.replacing("\\\n", with: " ")
-        let typed = console.readCommand(prompt: prompt) { text in
+        let typed = try console.readCommand(prompt: pending.isEmpty ? shell.prompt : "   > ") { text in
             // A tab at the start of a continuation line is indentation, not a completion request.
-            text.isEmpty && !before.isEmpty ? [] : shell.completions(before + text)
+            text.isEmpty && !pending.isEmpty ? [] : shell.completions(pending.replacing("\\\n", with: " ") + text)
         }
         // The last line of a script may end with a backslash.
-        guard let line = typed ?? (pending.isEmpty || console.isTerminal ? nil : "") else { break }
-        lineNumber += 1
-        pending += line
-        if line.last(where: { !$0.isWhitespace }) == "\\" {
-            pending += "\n"
-            continue
+        if typed == nil, pending.isEmpty || console.isTerminal { break }
+        if let typed {
+            lineNumber += 1
+            pending += typed + "\n"
+            splitter.read(typed + "\n")
+            // A script may have values of several lines. On a terminal, an open quote is more likely a mistake.
+            if splitter.expectsNextLine || splitter.isInsideQuotes && !console.isTerminal { continue }
         }
-        let text = pending
+        let statements = splitter.finish()
+        let linesBefore = lineNumber - pending.utf8.count { $0 == UInt8(ascii: "\n") }
         pending = ""
-        let isTerminal = console.isTerminal
-        let runLine = { (shell: inout Shell) throws in
-            for (_, words, _) in try splitLines(text) { try shell.run(words) }
-        }
-        if isTerminal {
-            _ = report(session) { try runLine(&shell) }
-        } else {
-            do { try runLine(&shell) } catch let failure as CommandFailure {
-                throw failure.inScript("line \(lineNumber)", session)
+        splitter = LineSplitter()
+        for statement in statements where !shell.isDone {
+            let runLine = { (shell: inout Shell) throws in
+                if let failure = statement.failure { throw failure }
+                try shell.run(statement.words)
+            }
+            if console.isTerminal {
+                _ = report(session) { try runLine(&shell) }
+            } else {
+                do { try runLine(&shell) } catch let failure as CommandFailure {
+                    throw failure.inScript("line \(linesBefore + statement.line)", session)
+                }
             }
         }
     }

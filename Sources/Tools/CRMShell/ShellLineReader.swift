@@ -29,7 +29,7 @@ final class ShellLineReader {
     func read(prompt: String, completions: (String) -> [String]) -> String? {
         guard let editor else {
             write(prompt)
-            return readLine(strippingNewline: true)
+            return readTerminalLine()
         }
         if pasted.isEmpty {
             let text = editor.read(prompt: prompt, completions: completions)

@@ -1,3 +1,4 @@
+internal import Basics
 internal import CorosyncConf
 package import CorosyncIPC
 internal import CorosyncServices
@@ -156,15 +157,17 @@ struct CmapctlTool {
     }
 
     private func load(_ path: String) throws {
-        guard let file = fopen(path, "r") else {
-            context.console.plainError(SystemCallFailure.latest("Couldn't open file.").description)
-            return
+        let text: String
+        do { text = try readTextFile(path) } catch {
+            guard error.code == .noInput else {
+                context.console.plainError(error.description)
+                throw ToolExit.failure
+            }
+            let reason = error.message.split(separator: ": ").last ?? ""
+            return context.console.plainError("Couldn't open file.: \(reason)")
         }
-        defer { fclose(file) }
-        var buffer = [CChar](repeating: 0, count: 1024)
-        while fgets(&buffer, Int32(buffer.count), file) != nil {
-            let line = String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-            guard let step = MapFileLine(line) else { continue }
+        for line in text.textLines() {
+            guard let step = MapFileLine(String(line)) else { continue }
             switch step {
             case .set(let key, let type, let text): try set(key, value(named: type, text))
             case .delete(let key): _ = attemptToDelete(key)

@@ -65,9 +65,9 @@ enum MapFileLine: Equatable {
 
     /// Parses one line of the file. Returns `nil` for empty lines and comments.
     init?(_ line: String) {
-        let text = line.drop { $0 == " " || $0 == "\t" }
+        let text = line.drop(while: \.isWhitespace)
         if text.first == "#" { return nil }
-        let words = text.split { $0 == " " || $0 == "\n" }.map(String.init)
+        let words = text.split(whereSeparator: \.isWhitespace).map(String.init)
         guard let first = words.first else { return nil }
         if first.hasPrefix("^^") {
             self = .deleteBelow(String(first.dropFirst(2)))

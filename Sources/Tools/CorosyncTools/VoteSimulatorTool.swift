@@ -73,13 +73,8 @@ private struct VoteSimulatorTool {
     }
 
     private func settings() throws -> ClusterSettings {
-        let bytes: [UInt8]
-        do { bytes = try File.input(configuration).readAll() } catch {
-            context.console.plainError("\(configuration): \(error.reason)")
-            throw ToolExit.failure
-        }
         do {
-            return try ClusterSettings.parse(String(decoding: bytes, as: UTF8.self), file: configuration).settings
+            return try ClusterSettings.parse(readCorosyncFile(configuration), file: configuration).settings
         } catch {
             context.console.plainError("\(error)")
             throw ToolExit.failure
@@ -90,13 +85,19 @@ private struct VoteSimulatorTool {
         var session = VoteSession(try settings(), printsAtOnce: printsAtOnce)
         let clock = ContinuousClock()
         let isTerminal = isatty(STDIN_FILENO) == 1
+        let input = StandardInput()
         var moment = clock.now
         _ = write(session.begin())
         while true {
             // Programs that parse a script's output skip lines that start with "#".
             context.console.write(isTerminal ? "vqsim> " : "#vqsim> ")
             context.console.flush()
-            guard let line = readLine() else { return }
+            let next: String?
+            do { next = try input.nextLine() } catch {
+                context.console.plainError(error.description)
+                throw ToolExit.failure
+            }
+            guard let line = next else { return }
             if !isTerminal { context.console.print(line) }
             let now = clock.now
             let output = session.receive(line, after: now - moment)

@@ -79,7 +79,7 @@ private func addNotification(_ session: Session, _ arguments: Arguments) throws 
     guard arguments.words.isEmpty == arguments.has("secret-url") else {
         throw CommandFailure.usage("notify add: expected a URL, mailto:ADDRESS or --secret-url")
     }
-    let addresses = arguments.words.map { $0.contains("@") && !$0.contains(":") ? "mailto:" + $0 : $0 }
+    let addresses = arguments.words.map(trimmed).map { $0.contains("@") && !$0.contains(":") ? "mailto:" + $0 : $0 }
     var parameters: [String: String] = [:]
     for name in ["server", "from", "ca-file"] { parameters[name] = arguments.value(name) }
     parameters["user"] = arguments.value("login")
@@ -101,7 +101,11 @@ private func addNotification(_ session: Session, _ arguments: Arguments) throws 
     // A refused ID may belong to a resource, whose secrets must not be overwritten.
     var trial = draft
     try change(&trial)
-    for name in trial.reader.secrets(of: id) { try store(name, of: id, session) }
+    // If one value is refused, the others must stay as they are too.
+    let secrets = try trial.reader.secrets(of: id).map { (name: $0, value: try ask(for: $0, of: id, session)) }
+    for (name, value) in secrets {
+        try session.connection().perform(.setSecret(resource: id, parameter: name.rawValue, value: value))
+    }
     try session.editor.edit(change)
     try deleteSecrets(
         draft.reader.secrets(of: id).filter { !trial.reader.secrets(of: id).contains($0) }, of: id, session)
@@ -135,16 +139,17 @@ private func check(_ recipient: NoticeRecipient, in draft: ConfigurationDraft, _
     }
 }
 
-private func store(_ name: NotificationSecret, of id: String, _ session: Session) throws(CommandFailure) {
+private func ask(for name: NotificationSecret, of id: String, _ session: Session) throws(CommandFailure) -> String {
     try session.requireCluster(for: "storing a secret")
     try session.options.refuseConfirmWithin(of: "changes to secrets")
-    let value = session.console.readSecret(prompt: name == .url ? "URL: " : "Password: ") ?? ""
-    guard !value.isEmpty else { throw .usage("notify add: the \(name.rawValue) cannot be empty") }
+    let typed = try session.console.readSecret(prompt: name == .url ? "URL: " : "Password: ") ?? ""
+    let value = name == .url ? trimmed(typed) : typed
+    try requireStorableSecret(value, named: "notify add: the \(name.rawValue)", session)
     let webhook = NoticeRecipient(alert: id, address: value, parameters: [:])
     if name == .url, webhook.problem(placeholder: "") != nil {
-        throw .usage("notify add: a secret URL must begin with http:// or https://")
+        throw .usage("notify add: a secret URL must begin with http:// or https://, and contain no spaces")
     }
-    try session.connection().perform(.setSecret(resource: id, parameter: name.rawValue, value: value))
+    return value
 }
 
 private func deleteSecrets(_ names: [NotificationSecret], of id: String, _ session: Session) throws(CommandFailure) {

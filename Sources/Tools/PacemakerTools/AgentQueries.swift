@@ -88,5 +88,6 @@ func metadata(ofAgent name: String, _ session: Session) throws(CommandFailure) -
     if let text = session.agents.metadataText(of: agent), !trimmed(text).isEmpty {
         return trimmed(standard == .stonith ? fencingMetadata(text) : text)
     }
-    throw .noSuchObject("Metadata query for \(name) failed: No such device or address")
+    let reason = session.agents.metadataFault(of: agent) ?? "No such device or address"
+    throw .noSuchObject("Metadata query for \(name) failed: \(reason)")
 }

@@ -158,7 +158,7 @@ private func found(_ xpath: String, _ session: Session) throws(CommandFailure) -
 private func showDigest(_ session: Session, _ arguments: Arguments) throws {
     let root: XMLElement
     let path = arguments.value("xml-file") ?? (arguments.has("xml-pipe") ? "-" : nil)
-    if let bytes = try arguments.value("xml-text").map({ Array($0.utf8) }) ?? path.map(readFile) {
+    if let bytes = try arguments.value("xml-text").map({ Array($0.utf8) }) ?? path.map({ try readFile($0) }) {
         do { root = try XMLElement(parsing: bytes) } catch { throw CommandFailure(.configuration, "\(error)") }
     } else {
         root = try session.connection().document().root

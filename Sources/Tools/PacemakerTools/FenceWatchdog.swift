@@ -1,3 +1,4 @@
+internal import Basics
 internal import CommandSession
 internal import ToolSupport
 internal import XMLTree
@@ -21,7 +22,7 @@ let fenceWatchdogProgram = Command(
 ) { session, arguments in
     var action = arguments.value("action")
     if action == nil {
-        let lines = String(decoding: try readFile("-"), as: UTF8.self).split(whereSeparator: \.isNewline)
+        let lines = try readTextFile("-").textLines()
         action = lines.first { $0.hasPrefix("action=") }.map { String($0.dropFirst("action=".count)) }
     }
     guard action == "metadata" else {

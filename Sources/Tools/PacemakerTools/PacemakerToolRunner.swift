@@ -34,6 +34,7 @@ package func runPacemakerTool(_ program: Command, _ words: [String], _ session: 
             // Agents and daemons that act on behalf of a user name that user in `CIB_user`.
             session.options.user = session.environment["CIB_user"].flatMap { $0.isEmpty ? nil : $0 }
             try session.options.apply(arguments)
+            try refusePastedArguments(words, of: program.name, session)
             for warning in ignoredArgumentWarnings(arguments.words.dropFirst(program.wordsUsed(arguments))) {
                 session.console.plainError("\(program.name): \(warning)")
             }
@@ -98,7 +99,7 @@ private func readArguments(
     }
     var arguments = Arguments(words: [])
     // Also accept Lockstep's global options, such as `--root` and `--file`.
-    let options = program.options + acceptedGlobalOptions.filter { $0.long != "help" }
+    let options = program.options + globalOptions.filter { $0.long != "help" }
     let found: RemainingArguments
     do throws(UsageFailure) {
         found = try readOptions(words, options, helpTopics: ["all"]) { option, value, _ in

@@ -204,10 +204,7 @@ private struct FenceDeviceElement {
         id = element.id ?? ""
         let values = element.values(in: "instance_attributes")
         func value(_ name: String) -> String? { values.first { $0.name == name }?.value }
-        let list = (value("pcmk_host_list") ?? "").split { " ,;\t".contains($0) }.map(String.init)
-        let map = (value("pcmk_host_map") ?? "").split { " ;\t".contains($0) }.compactMap {
-            $0.split(separator: ":").first.map(String.init)
-        }
-        targets = list.isEmpty && map.isEmpty ? nil : list + map
+        let named = fenceTargets(hostList: value("pcmk_host_list"), hostMap: value("pcmk_host_map"))
+        targets = named.isEmpty ? nil : named
     }
 }

@@ -1,3 +1,4 @@
+internal import AccessControl
 internal import Basics
 internal import Linux
 
@@ -17,6 +18,7 @@ package final class Console {
     private var sink: (Stream, String) -> Void
     private var reported: Set<String> = []
     private var buffer = ""
+    private var secrets = SecretValues()
     /// Whether standard output is held back until `flush()`, as in a C program.
     package var buffersOutput = false
     /// Whether messages begin with `INFO:`, `WARNING:` or `ERROR:`.
@@ -34,7 +36,7 @@ package final class Console {
 
     /// Whether every yes/no question is answered with no, without being asked.
     package var declines = false
-    private let source: () -> String?
+    private let source: () throws(CommandFailure) -> String?
     /// Reads a line with editing and completion. `nil` if input is not interactive.
     private let editor: ((_ prompt: String, _ completions: (String) -> [String]) -> String?)?
     /// Reads a line without echoing it. `nil` if input is not interactive.
@@ -48,7 +50,7 @@ package final class Console {
     ///   - sink: Receives the output, unbuffered.
     package init(
         isTerminal: Bool = false, usesColor: Bool = false, width: Int = 80, messageWidth: Int? = nil,
-        source: @escaping () -> String? = { nil },
+        source: @escaping () throws(CommandFailure) -> String? = { nil },
         editor: ((_ prompt: String, _ completions: (String) -> [String]) -> String?)? = nil,
         secretReader: ((_ prompt: String) -> String?)? = nil,
         sink: @escaping (Stream, String) -> Void
@@ -80,6 +82,19 @@ package final class Console {
         if buffer.utf8.count > 1 << 16 { flush() }
     }
 
+    /// Keeps a value out of all later messages.
+    package func conceal(_ secret: String) { secrets.insert(secret) }
+
+    /// The longest line of an error, in bytes.
+    static let errorLimit = 1000
+    /// The longest line of other messages, which have lists, and commands to copy.
+    private static let messageLimit = 4000
+
+    /// Returns a message without secrets, and without the bulk of any long input that it quotes.
+    private func presentable(_ message: String, limit: Int = Console.messageLimit) -> String {
+        secrets.masking(message).shorteningLines(to: limit)
+    }
+
     /// Writes the output that `buffersOutput` has held back.
     package func flush() {
         if !buffer.isEmpty { sink(.output, buffer) }
@@ -103,13 +118,15 @@ package final class Console {
     package func write(_ text: String) { emit(.output, text) }
 
     /// Writes `ERROR: …` to standard error.
-    package func error(_ message: String) { tell("ERROR", .red, message) }
+    package func error(_ message: String) { tell("ERROR", .red, presentable(message, limit: Self.errorLimit)) }
 
     /// Writes a line to standard error without a prefix.
-    package func plainError(_ line: String, end: String = "\n") { emit(.error, line + end) }
+    package func plainError(_ line: String, end: String = "\n") {
+        emit(.error, presentable(line, limit: Self.errorLimit) + end)
+    }
 
     /// Writes `WARNING: …` to standard error.
-    package func warning(_ message: String) { tell("WARNING", .yellow, message) }
+    package func warning(_ message: String) { tell("WARNING", .yellow, presentable(message)) }
 
     /// Writes a warning even if the console is muted.
     package func insistentWarning(_ message: String) {
@@ -120,7 +137,7 @@ package final class Console {
     }
 
     /// Writes `INFO: …` to standard error, so that output stays clean for pipes.
-    package func note(_ message: String) { tell("INFO", .green, message) }
+    package func note(_ message: String) { tell("INFO", .green, message.shorteningLines(to: Self.messageLimit)) }
 
     /// Writes a warning, unless the current command has already done so. A command retries after a version conflict.
     package func warnOnce(_ message: String) { if isNew(message) { warning(message) } }
@@ -135,10 +152,10 @@ package final class Console {
     package func forgetMessages() { reported = [] }
 
     /// Writes indented advice below an error message.
-    package func hint(_ text: String) { emit(.error, broken("       " + text, hanging: 7) + "\n") }
+    package func hint(_ text: String) { emit(.error, broken("       " + presentable(text), hanging: 7) + "\n") }
 
     private func tell(_ kind: String, _ style: TextStyle, _ message: String) {
-        guard labelsMessages else { return plainError(message) }
+        guard labelsMessages else { return emit(.error, message + "\n") }
         emit(.error, broken(styled(kind, style) + ": " + message, hanging: kind.count + 2) + "\n")
     }
 
@@ -154,29 +171,31 @@ package final class Console {
     }
 
     /// Returns the next line of standard input, or `nil` at end of file.
-    package func readLine() -> String? { source() }
+    package func readLine() throws(CommandFailure) -> String? { try source() }
 
     /// Asks a yes/no question and returns whether the answer is yes.
     package func confirms(_ question: String) -> Bool {
         if declines { return false }
         // Leave room for the answer after the last word.
         write((isTerminal ? wrapped(question + " (y/n)", to: width - 2, hanging: 0) : question + " (y/n)") + " ")
-        return ["y", "yes"].contains(readLine()?.lowercased())
+        return ["y", "yes"].contains(trimmed((try? readLine()) ?? "").lowercased())
     }
 
     /// Reads a line from standard input. On a terminal, shows a prompt and disables echo.
-    package func readSecret(prompt: String) -> String? {
+    package func readSecret(prompt: String) throws(CommandFailure) -> String? {
         if let secretReader { return secretReader(prompt) }
-        return source()
+        return try source()
     }
 
     /// Reads the next command line. On a terminal, shows a prompt and supports Tab completion.
     ///
     /// - Parameter completions: Returns the completions for the last word of a partial line.
-    package func readCommand(prompt: String, completions: (String) -> [String]) -> String? {
-        if let editor { return editor(prompt, completions) }
-        if isTerminal { write(prompt) }
-        return source()
+    package func readCommand(prompt: @autoclosure () -> String, completions: (String) -> [String])
+        throws(CommandFailure) -> String?
+    {
+        if let editor { return editor(prompt(), completions) }
+        if isTerminal { write(prompt()) }
+        return try source()
     }
 
     package func styled(_ text: String, _ style: TextStyle...) -> String { styled(text, style) }

@@ -1,3 +1,4 @@
+internal import Basics
 package import XMLTree
 
 /// Collects a tool's output in the requested format: text for people, or one XML document for programs.
@@ -145,7 +146,8 @@ package struct ToolOutput: Sendable {
     }
 
     /// Adds an error message.
-    package mutating func problem(_ text: String) {
+    package mutating func problem(_ message: String) {
+        let text = message.shorteningLines(to: Console.errorLimit)
         switch form {
         case .text: chunks.append(Chunk(isProblem: true, text: text + "\n"))
         case .xml: errors.append(text)

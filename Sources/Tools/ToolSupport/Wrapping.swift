@@ -29,10 +29,10 @@ package func reflowed(_ text: String, to width: Int) -> String {
     }.joined(separator: "\n")
 }
 
-/// Wraps long crmsh statements with backslash continuations, so that they still parse the same way.
+/// Wraps long crmsh statements, which must have no comments, with backslash continuations, so that they still parse the same way.
 package func continued(_ text: String, to width: Int) -> String {
-    text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
-        guard endColumn(of: line, from: 0) > width, !line.hasPrefix("#") else { return String(line) }
+    split(text[...], outsideQuotesAt: "\n").map { line in
+        guard endColumn(of: line, from: 0) > width else { return String(line) }
         var result = ""
         var column = 0
         for (index, word) in configurationWords(line).enumerated() {
@@ -51,18 +51,21 @@ package func continued(_ text: String, to width: Int) -> String {
 }
 
 /// Splits a line at spaces outside double quotes.
-package func configurationWords(_ line: Substring) -> [Substring] {
-    var words: [Substring] = []
-    var start = line.startIndex
+package func configurationWords(_ line: Substring) -> [Substring] { split(line, outsideQuotesAt: " ") }
+
+private func split(_ text: Substring, outsideQuotesAt separator: Unicode.Scalar) -> [Substring] {
+    let scalars = text.unicodeScalars
+    var parts: [Substring] = []
+    var start = scalars.startIndex
     var (isQuoted, isProtected) = (false, false)
-    for index in line.indices {
-        let character = line[index]
-        if character == "\"", !isProtected { isQuoted.toggle() }
-        isProtected = character == "\\" && !isProtected
-        if character == " ", !isQuoted {
-            words.append(line[start..<index])
-            start = line.index(after: index)
+    for index in scalars.indices {
+        let scalar = scalars[index]
+        if scalar == "\"", !isProtected { isQuoted.toggle() }
+        isProtected = scalar == "\\" && !isProtected
+        if scalar == separator, !isQuoted {
+            parts.append(Substring(scalars[start..<index]))
+            start = scalars.index(after: index)
         }
     }
-    return words + [line[start...]]
+    return parts + [Substring(scalars[start...])]
 }

@@ -1,4 +1,5 @@
 internal import Applications
+internal import Basics
 internal import Glibc
 internal import JSONText
 internal import Linux
@@ -19,7 +20,13 @@ struct WebCertificate: Sendable {
 
     /// Reads two PEM files, which may belong to the account of an ACME client.
     init(file: String, key: String) throws(CommandFailure) {
-        func read(_ path: String) throws -> [UInt8] { try PinnedPath.lookUp(path).open().readAll(limit: 1 << 20) }
+        func read(_ path: String) throws -> [UInt8] {
+            let bytes = try PinnedPath.lookUp(path).open().readAll(limit: 1 << 20)
+            // A title above the PEM block may be in any encoding.
+            do { return Array(try UserText.decode(bytes, replacesInvalid: true).utf8) } catch {
+                throw CommandFailure(error, in: path)
+            }
+        }
         do { try self.init(ServerCertificate(certificate: try read(file), key: try read(key))) } catch {
             let reason = error is TLSError ? "\(file) and \(key) cannot be used (\(error))" : "of an error: \(error)"
             throw CommandFailure(.dataError, reason)

@@ -138,7 +138,7 @@ final class ClusterWebBackend: WebBackend {
         }
 
         /// The command's notes and warnings, without any secrets that they quote.
-        var remarks: [String] { Redaction().text(messages).split(separator: "\n").map(String.init) }
+        var remarks: [String] { Redaction().text(messages).textLines().map(String.init) }
     }
 
     /// Returns a session that runs commands on behalf of a user, on the calling thread.
@@ -202,8 +202,7 @@ final class ClusterWebBackend: WebBackend {
                 fencing: fencingReadiness(snapshot, session), activity: session.connection().activity(),
                 directory: NodeDirectory(root: session.root),
                 databases: DatabaseOverview.all(in: document.root, session),
-                // A daemon of release 1.0.0 does not know this request.
-                network: (try? session.connection().network()) ?? NetworkMap()
+                network: session.connection().network()
             ).text
             let asksForOpenMetrics = request.values("accept").contains {
                 $0.contains("application/openmetrics-text")

@@ -1,5 +1,6 @@
 internal import AccessControl
 internal import Applications
+internal import Basics
 internal import CommandSession
 internal import JSONText
 internal import ToolSupport
@@ -26,7 +27,7 @@ struct RecentLog {
 
     func json(_ cluster: UserCluster, _ output: UserCluster.Output) throws -> JSON {
         try cluster.liveSession(output).run(words)
-        let lines = Redaction().text(output.output).split(separator: "\n").suffix(Self.lineLimit)
+        let lines = Redaction().text(output.output).textLines().suffix(Self.lineLimit)
         return .object(["lines": .strings(lines.map(String.init)), "remarks": .strings(output.remarks)])
     }
 }

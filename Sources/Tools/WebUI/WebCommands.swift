@@ -96,12 +96,10 @@ private func printWebStatus(_ session: Session, _ directory: WebDirectory, _ set
     let isRunning = isServing(settings)
     let served = isRunning ? ServedCertificate(root: session.root) : nil
     let fingerprint = served?.fingerprint
-    // A server of Lockstep 1.0.0 keeps no record.
-    let unknown = isRunning ? "unknown. To restart the server, run: \(session.programName) web enable" : "none"
     for (title, text) in [
         ("Web UI", place),
         ("Log in as", "root or a member of the haclient group, with the account's password on this node"),
-        ("Fingerprint", fingerprint ?? unknown),
+        ("Fingerprint", fingerprint ?? "none"),
         ("Metrics", "\(place)metrics (the bearer token is in \(directory.metricsToken))"),
     ] {
         let line = (title + ":").padded(to: 15) + " " + text

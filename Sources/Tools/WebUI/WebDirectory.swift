@@ -44,6 +44,7 @@ struct WebDirectory {
 
     /// Returns the settings, or `nil` if the web UI is disabled.
     func settings() throws(CommandFailure) -> Settings? {
+        try directory.requireReadableState()
         guard fileExists(settingsFile) else {
             guard errno == EACCES else { return nil }
             throw CommandFailure(.insufficientPrivileges, "only root can read the web UI settings in \(path)")

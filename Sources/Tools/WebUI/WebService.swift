@@ -15,7 +15,7 @@ func serveWeb(_ session: Session, _ arguments: Arguments) throws {
             .configuration, "the web UI is disabled", advice: "To enable it, run: \(session.programName) web enable")
     }
     let certificate = try directory.certificateAtStart(settings)
-    let word = String(decoding: try readFile(directory.metricsToken).filter { $0 > 0x20 }, as: UTF8.self)
+    let word = try readTextFile(directory.metricsToken, replacesInvalid: true).filter { !$0.isWhitespace }
     // The daemon creates this directory too. It must be accessible to every client of the daemon.
     mkdir(NodeDirectory(root: session.root).run, 0o755)
     // A command that finds the port open must also find the record.

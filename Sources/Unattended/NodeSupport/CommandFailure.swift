@@ -1,3 +1,4 @@
+package import Basics
 package import CIB
 
 /// A command error: a message, optional advice, and the exit status.
@@ -45,6 +46,8 @@ package struct CommandFailure: Error, Sendable, Equatable, CustomStringConvertib
             }
         self.init(code, failure.description)
     }
+
+    package init(_ refusal: NewerFormat) { self.init(.configuration, refusal.description) }
 
     package var description: String { message + (advice.map { "\n" + $0 } ?? "") }
 }

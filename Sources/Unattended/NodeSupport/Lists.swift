@@ -1,3 +1,5 @@
+internal import Basics
+
 /// Joins items as in `a, b or c`.
 package func list(_ items: [String], last conjunction: String) -> String {
     guard let last = items.last, items.count > 1 else { return items.first ?? "" }
@@ -12,16 +14,11 @@ extension Sequence where Element: Hashable {
     }
 }
 
-/// Returns the text without leading and trailing whitespace.
-package func trimmed(_ text: String) -> String {
-    var slice = Substring(text)
-    while slice.first?.isWhitespace == true { slice.removeFirst() }
-    while slice.last?.isWhitespace == true { slice.removeLast() }
-    return String(slice)
-}
+/// Returns the text without white space and invisible characters at either end.
+package func trimmed(_ text: String) -> String { String(text[...].trimmed) }
 
 /// Splits `name=value`. Returns `nil` if there is no `=` or the name is empty.
 package func splitPair(_ word: String) -> (name: String, value: String)? {
-    guard let equals = word.firstIndex(of: "="), equals != word.startIndex else { return nil }
-    return (String(word[..<equals]), String(word[word.index(after: equals)...]))
+    guard let equals = word.unicodeScalars.firstIndex(of: "="), equals != word.startIndex else { return nil }
+    return (String(word.unicodeScalars[..<equals]), String(word.unicodeScalars[equals...].dropFirst()))
 }

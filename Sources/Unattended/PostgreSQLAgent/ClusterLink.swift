@@ -1,5 +1,6 @@
 internal import APIClient
 internal import APIMessages
+internal import Basics
 internal import CIB
 package import CIBReading
 internal import CorosyncConf
@@ -34,12 +35,15 @@ package final class ClusterLink {
         // otherwise parse all of it. `forgetConfiguration` covers that.
         var reader = configuration.flatMap { $0.version.sameConfiguration(as: status.cibVersion) ? $0.reader : nil }
         if reader == nil {
-            let found = try XMLElement(parsing: try client.xml(.queryCIB(xpath: "/cib/configuration"))).children
+            let found = try XMLElement(parsingOwn: try client.xml(.queryCIB(xpath: "/cib/configuration"))).children
             reader = found.first.map { ConfigurationReader($0) }
         }
         guard let reader else { throw databaseFailure("the cluster's configuration is not readable") }
+        do { try ReplicationRecord.requireReadable(of: resource, in: reader.configuration) } catch {
+            throw CommandFailure(error)
+        }
         configuration = (status.cibVersion, reader)
-        let states = try XMLElement(parsing: try client.xml(.attributes)).children
+        let states = try XMLElement(parsingOwn: try client.xml(.attributes)).children
         return DatabaseState(of: resource, reader, states: states, status)
     }
 

@@ -1,6 +1,7 @@
 internal import Agents
 internal import Basics
 internal import CIBReading
+internal import CorosyncConf
 internal import JSONText
 internal import Linux
 internal import NodeSupport
@@ -37,6 +38,8 @@ struct DatabaseNode {
 
     /// Reads the cluster's state and the local data, after making them agree on the latest record.
     func read() throws -> (state: DatabaseState, data: LocalData) {
+        try NodeDirectory(root: local.root).requireReadableState()
+        try directory.requireReadableLabel()
         var (state, data) = (try cluster.read(), directory.data)
         let node = state.facts.node
         if let lost = state.facts.lostRecord(given: data), cluster.isConfigured {
@@ -78,7 +81,7 @@ struct DatabaseNode {
                 "the cluster cannot record which nodes have every commit until the missing nodes are known to be down")
         }
         try directory.setLabel(
-            DataLabel(node: state.facts.node, copy: new.copies[state.facts.node] ?? "", written: new))
+            DataLabel(node: state.facts.node, copy: new.copy(of: state.facts.node), written: new))
         server.log("recorded \(new)")
     }
 
@@ -97,7 +100,9 @@ struct DatabaseNode {
     func markAsStandby(node: String?) throws {
         let data = directory.data
         guard data.system != nil else { return }
-        if let node, !directory.isStandby, !data.isBackup, !data.wasPromoted(on: node) {
+        if let node, !directory.isStandby, !data.isBackup, !data.wasPromoted(on: node),
+            (try? directory.requireReadableLabel()) != nil
+        {
             // It has been a primary without the cluster's knowledge, so it may have commits that a rewind would erase.
             try directory.setLabel(nil)
         }

@@ -14,8 +14,8 @@ enum AISMessage: ReplicatedMessage {
     /// The sender has all entries up to this index in its log. See ``Confirmations`` for what else this promises.
     case confirmation(UInt64)
 
-    /// Version 1 is that of release 1.0.0. Version 2 adds `Summary.hasSafeDelivery` and `Standing.tokenFloor`.
-    static let versions: ClosedRange<ProtocolVersion> = 1...2
+    /// The protocol versions that this build can speak; see docs/development/protocol.md.
+    static let versions: ClosedRange<ProtocolVersion> = 2...2
 
     struct Summary: Sendable {
         var incarnation: UInt64
@@ -46,7 +46,7 @@ enum AISMessage: ReplicatedMessage {
         var hasRevokedSessions = false
         /// The absent nodes that are not known to be down.
         var unreachable: [NodeID] = []
-        /// The member's wall clock in microseconds when it sent this; 0 in version 1.
+        /// The member's wall clock in microseconds when it sent this.
         var tokenFloor: UInt64 = 0
     }
 
@@ -60,7 +60,7 @@ enum AISMessage: ReplicatedMessage {
             summary.log.write(to: &writer)
             writer.write(summary.tokenFloor)
             writer.write(summary.time.nanoseconds)
-            if version >= 2 { writer.write(summary.hasSafeDelivery) }
+            writer.write(summary.hasSafeDelivery)
         case .transfer(let transfer):
             writer.write(UInt8(2))
             transfer.start.write(to: &writer)
@@ -74,7 +74,7 @@ enum AISMessage: ReplicatedMessage {
                 writer.write(flag)
             }
             writer.writeNodes(standing.unreachable)
-            if version >= 2 { writer.write(standing.tokenFloor) }
+            writer.write(standing.tokenFloor)
         case .entry(let entry):
             writer.write(UInt8(4))
             entry.write(to: &writer)
@@ -90,8 +90,7 @@ enum AISMessage: ReplicatedMessage {
             self = .summary(
                 try Summary(
                     incarnation: reader.read(), log: LogOutline(from: &reader), tokenFloor: reader.read(),
-                    time: Instant(nanoseconds: reader.read()), hasSafeDelivery: version >= 2 ? reader.readFlag() : false
-                ))
+                    time: Instant(nanoseconds: reader.read()), hasSafeDelivery: reader.readFlag()))
         case 2:
             self = .transfer(
                 try Transfer(
@@ -102,7 +101,7 @@ enum AISMessage: ReplicatedMessage {
                 try Standing(
                     isQuorate: reader.readFlag(), isCurrent: reader.readFlag(), isFencingEnabled: reader.readFlag(),
                     hasRevokedSessions: reader.readFlag(), unreachable: reader.readList(NodeID.init),
-                    tokenFloor: version >= 2 ? reader.read() : 0))
+                    tokenFloor: reader.read()))
         case 4: self = .entry(try LogEntry(from: &reader))
         case 5: self = .confirmation(try reader.read())
         case let other: throw reader.failure("unknown AIS message type \(other)")

@@ -1,7 +1,7 @@
 /// The condition of the network between all nodes, as far as one node knows it.
 ///
 /// Each node measures its own links and sends the result to the others, whether or not they are in a ring. A node that
-/// runs Corosync or Lockstep 1.0.0 sends no report, so it appears only in the reports of other nodes.
+/// runs Corosync sends no report, so it appears only in the reports of other nodes.
 ///
 /// - Source: link-state routing, as in Alfatafta et al., "Toward a Generic Fault Tolerance Technique for Partial Network
 ///   Partitioning", OSDI 2020.
@@ -107,7 +107,7 @@ package struct LinkReading: Sendable, Equatable {
 
 /// What the link matrix means for the membership protocol.
 package struct Connectivity: Sendable, Equatable {
-    /// The other nodes that report their links, in ascending order. They run a release after 1.0.0.
+    /// The other nodes that report their links, in ascending order. They run Lockstep.
     package var reporting: [NodeID]
     /// Those among them that should not be in a ring with this node, because not all members could reach each other.
     package var avoided: [NodeID]

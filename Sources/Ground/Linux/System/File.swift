@@ -2,6 +2,9 @@ internal import Glibc
 
 /// An open file, which is closed when the value goes out of scope. Every operation can block on the disk.
 package struct File: ~Copyable {
+    /// The most that is read of a file, in bytes, unless the caller has its own limit.
+    package static let sizeLimit = 256 << 20
+
     package let path: String
     package let descriptor: Int32
     private let ownsDescriptor: Bool
@@ -59,6 +62,13 @@ package struct File: ~Copyable {
     /// - Parameter progress: called after each read with the number of bytes read so far.
     package func read(upTo count: Int, progress: (Int) -> Void = { _ in }) throws(SystemCallFailure) -> [UInt8] {
         var content: [UInt8] = []
+        try read(into: &content, upTo: count, progress: progress)
+        return content
+    }
+
+    private func read(
+        into content: inout [UInt8], upTo count: Int, progress: (Int) -> Void = { _ in }
+    ) throws(SystemCallFailure) {
         var buffer = [UInt8](repeating: 0, count: min(count, 64 << 10))
         while content.count < count {
             let length = Glibc.read(descriptor, &buffer, min(buffer.count, count - content.count))
@@ -68,13 +78,25 @@ package struct File: ~Copyable {
             content += buffer[..<length]
             progress(content.count)
         }
-        return content
     }
 
     /// Reads the rest of the file. Fails with `EFBIG` if that is more than `limit` bytes.
-    package func readAll(limit: Int = .max) throws(SystemCallFailure) -> [UInt8] {
-        let content = try read(upTo: min(limit, .max - 1) + 1)
-        guard content.count <= limit else { throw SystemCallFailure("cannot read \(path)", code: EFBIG) }
+    package func readAll(limit: Int = File.sizeLimit) throws(SystemCallFailure) -> [UInt8] {
+        let tooLarge = SystemCallFailure("cannot read \(path)", code: EFBIG)
+        var status = stat()
+        let isRegular = fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+        let size = isRegular ? Int(status.st_size - lseek(descriptor, 0, SEEK_CUR)) : 0
+        let (end, small) = (min(limit, .max - 1) + 1, 1 << 20)
+        // A small size proves nothing, because sysfs gives every file that of a page.
+        guard size <= max(limit, small) else { throw tooLarge }
+        var content: [UInt8] = []
+        try read(into: &content, upTo: min(end, small))
+        if content.count == small {
+            // An array that grows step by step needs twice its size. Reserved memory costs nothing until it is used.
+            content.reserveCapacity(isRegular ? size : min(end, Self.sizeLimit + 1))
+            try read(into: &content, upTo: end)
+        }
+        guard content.count <= limit else { throw tooLarge }
         return content
     }
 
@@ -85,12 +107,12 @@ package struct File: ~Copyable {
     }
 
     /// Reads a whole file. Fails with `EFBIG` if it is larger than `limit` bytes.
-    package static func read(_ path: String, limit: Int = .max) throws(SystemCallFailure) -> [UInt8] {
+    package static func read(_ path: String, limit: Int = File.sizeLimit) throws(SystemCallFailure) -> [UInt8] {
         try File(path, flags: O_RDONLY).readAll(limit: limit)
     }
 
-    /// Reads a whole file as UTF-8, replacing invalid sequences. Fails with `EFBIG` if it is larger than `limit` bytes.
-    package static func readText(_ path: String, limit: Int = .max) throws(SystemCallFailure) -> String {
+    /// Reads a file that the system or Lockstep wrote, replacing invalid UTF-8. For a user's file, see `UserText`.
+    package static func readText(_ path: String, limit: Int = File.sizeLimit) throws(SystemCallFailure) -> String {
         String(decoding: try read(path, limit: limit), as: UTF8.self)
     }
 

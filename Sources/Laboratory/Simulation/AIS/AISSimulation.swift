@@ -149,8 +149,7 @@ final class AISSimulation {
                     member: daemon.member, incarnation: generator.next(),
                     services: [CheckpointService.self, LockService.self, QueueService.self])
                 settings.storedReservation = reservations[node]
-                // Some daemons stand for release 1.0.0, or for one that uses Corosync for messaging.
-                if generator.chance(0.05) { settings.replication.versions = 1...1 }
+                // Some daemons stand for one that uses Corosync for messaging.
                 settings.hasSafeDelivery = generator.chance(0.95)
                 daemon.core = AISNode(settings)
                 managerChanged(node)

@@ -213,11 +213,10 @@ final class OutageChecker {
             else { return fail("\(resource) was down for \(length) s, but \(cluster.name(node)) has recorded \(new)") }
         }
         checkThatNothingIsLeftOpen()
-        // Failures that keep happening are summarized later, and a 1.0.0 member makes every node send its own message.
+        // Failures that keep happening are summarized later.
         // The recipient is lost if all nodes have crashed before storing their first configuration.
         guard client.document(on: host)?.configuration.firstDescendant(id: "notify") != nil,
-            !messages.contains(where: { $0.state == "unstable" }),
-            cluster.nodes[host].manager?.core.status.protocolVersion ?? 0 >= 4
+            !messages.contains(where: { $0.state == "unstable" })
         else { return }
         let states = messages.dropFirst(sent).filter { $0.entry(for: resource) != nil }.map(\.state)
         if states != (isLasting ? ["down", "over"] : ["over"]) {

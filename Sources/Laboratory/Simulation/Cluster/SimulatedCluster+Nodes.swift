@@ -95,8 +95,8 @@ extension SimulatedCluster {
     /// Returns the node list in a host's corosync.conf.
     func nodeList(of node: Int) -> [NamedNode] { nodes[node].file?.nodes ?? nodes.indices.map(named) }
 
-    /// Returns whether a node behaves like release 1.0.0; see `SimulationOptions.hasImpatientNodes`.
-    func runsOlderRelease(_ node: Int) -> Bool { options.hasImpatientNodes && node.isMultiple(of: 2) }
+    /// Returns whether a node lacks Lockstep's additions to the ring; see `SimulationOptions.hasImpatientNodes`.
+    func isImpatient(_ node: Int) -> Bool { options.hasImpatientNodes && node.isMultiple(of: 2) }
 
     func ringSettings(_ node: Int) -> RingSettings {
         var settings = RingSettings(
@@ -104,7 +104,7 @@ extension SimulatedCluster {
             timeouts: .derived(token: token), storedRingSequence: nodes[node].storedRingSequence)
         settings.timeouts.fitWatchdog(
             hasWitness: witnessConfiguration(node) != nil, fencesByWatchdog: watchdogFencingTimeouts != nil)
-        if runsOlderRelease(node) { settings.timeouts.unreachableWait = .zero }
+        if isImpatient(node) { settings.timeouts.unreachableWait = .zero }
         if let base = defaultTimerBase {
             settings.timeouts = .derived(token: token, tokenRetransmit: base * 10 / 42)
             settings.timeouts.linkWait = base * 6 / 10

@@ -49,7 +49,7 @@ final class SimulatedTransport {
         let base = cluster.defaultTimerBase ?? cluster.token
         var settings = KronosnetProtocol.Settings(node: UInt16(node + 1))
         settings.silenceLimit = cluster.token
-        settings.canRelay = !cluster.runsOlderRelease(node) && cluster.options.selfTest != .neverRelay
+        settings.canRelay = !cluster.isImpatient(node) && cluster.options.selfTest != .neverRelay
         settings.peers = (0..<count).filter { $0 != node }.map { peer in
             let links = (0..<linkCount).map { link in
                 var parameters = LinkParameters(

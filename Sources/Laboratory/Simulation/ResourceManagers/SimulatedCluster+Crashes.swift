@@ -6,7 +6,7 @@ extension SimulatedCluster {
     /// Crashes one daemon of a quiet cluster, or all, and restarts them as systemd would. No host may be fenced or reset, and
     /// no resource started or stopped. Returns `false` after a violation.
     func surviveCrash() -> Bool {
-        // Release 1.0.0 does not wait.
+        // An impatient node does not wait for a restart.
         guard !options.hasImpatientNodes, options.seed.isMultiple(of: 2) || options.selfTest == .restartLate else {
             return true
         }

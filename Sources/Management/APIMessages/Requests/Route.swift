@@ -1,3 +1,4 @@
+internal import Basics
 internal import Fencing
 internal import JSONText
 
@@ -25,10 +26,12 @@ package struct RouteFailure: Error, Sendable, Equatable {
 
     package static let malformedURL = RouteFailure(400, "invalid", "the request URL is malformed")
 
-    package static func invalid(_ message: String) -> RouteFailure { RouteFailure(422, "invalid", message) }
+    package static func invalid(_ message: String) -> RouteFailure {
+        RouteFailure(422, "invalid", Excerpt.ofMessage(message))
+    }
 
     package static func unknownPath(_ path: String) -> RouteFailure {
-        RouteFailure(404, "not-found", "\(path) does not exist in the local API")
+        RouteFailure(404, "not-found", "\(Excerpt.of(path)) does not exist in the local API")
     }
 
     package static func wrongMethod(_ method: String, allowed: [String]) -> RouteFailure {

@@ -32,11 +32,11 @@ struct HiddenContent {
     ///
     /// - Parameter access: The user's access to `root`.
     /// - Returns: `nil` if the user may read everything.
-    init?(takenFrom root: inout XMLElement, by access: AccessTree, takesExitReasons: Bool) {
+    init?(takenFrom root: inout XMLElement, by access: AccessTree) {
         if access.isFullyReadable { return nil }
         before = root
         take(from: &root, access, keeping: Self.keptRootNames)
-        status = RevealingStatus(takenFrom: &root, of: before, by: access, takesExitReasons: takesExitReasons)
+        status = RevealingStatus(takenFrom: &root, of: before, by: access)
         before = root
     }
 

@@ -22,18 +22,15 @@ struct RevealingStatus {
 
     /// Returns `nil` if the user may read them all.
     ///
-    /// - Parameters:
-    ///   - access: The user's access to `whole`, which is the CIB that `root` was made from.
-    ///   - takesExitReasons: `false` if the result must be the same as with 1.0.0.
+    /// - Parameter access: The user's access to `whole`, which is the CIB that `root` was made from.
     @discardableResult
-    init?(takenFrom root: inout XMLElement, of whole: XMLElement, by access: AccessTree, takesExitReasons: Bool = true)
-    {
-        let output = takesExitReasons ? OutputAccess(whole, access) : nil
-        guard Self.hidesDigests(in: whole, by: access) || output?.includesAll == false else { return nil }
+    init?(takenFrom root: inout XMLElement, of whole: XMLElement, by access: AccessTree) {
+        let output = OutputAccess(whole, access)
+        guard Self.hidesDigests(in: whole, by: access) || !output.includesAll else { return nil }
         Self.visit(&root) { place, element in
             let isUnfencing = element["name"]?.hasPrefix("#digests-") == true
             let rest = element.attributes.filter {
-                if $0.name == "exit-reason" { return $0.value.isEmpty || output?.includes(place.parent ?? "") ?? true }
+                if $0.name == "exit-reason" { return $0.value.isEmpty || output.includes(place.parent ?? "") }
                 return !$0.name.hasSuffix("-digest") && !(isUnfencing && $0.name == "value")
             }
             guard rest.count < element.attributes.count else { return }

@@ -13,15 +13,11 @@ extension CIBDocument {
     /// A client's change is subject to `CIBLimits` and to a work budget, which limits its CPU time. The budget is four
     /// times that of the dry run (`rehearse`), because the CIB may have changed since then.
     ///
-    /// - Parameter protectsRecords: Whether a client's change is subject to `ProtectedRecords` and `ChangeEffects`,
-    ///   which 1.0.0 does not know.
     /// - Throws: `CIBFailure`, in which case the CIB is unchanged.
     @discardableResult
-    package mutating func apply(_ change: CIBChange, protectsRecords: Bool = true) throws(CIBFailure)
-        -> CIBChangeSummary
-    {
+    package mutating func apply(_ change: CIBChange) throws(CIBFailure) -> CIBChangeSummary {
         if change.isFromClient || change.subject != nil {
-            return try apply(change, workFactor: 4, protectsRecords: protectsRecords)
+            return try apply(change, workFactor: 4)
         }
         guard change.operations.count == 1, let operation = change.operations.first, operation.staysInStatus else {
             return try apply(change, workFactor: nil)
@@ -39,12 +35,13 @@ extension CIBDocument {
     }
 
     /// Tries a client's change on a copy, so that an invalid or expensive change is rejected locally and never reaches
-    /// other nodes.
+    /// other nodes. A change to a CIB file is made in the same way.
     ///
     /// - Returns: The copy with the change applied.
     /// - Throws: The same errors as `apply`, or `.malformed` if a limit is exceeded.
     @discardableResult
     package func rehearse(_ change: CIBChange) throws(CIBFailure) -> CIBDocument {
+        try CIBLimits.checkCharacters(in: change.operations)
         var copy = self
         _ = try copy.apply(change, workFactor: 1)
         return copy
@@ -61,9 +58,7 @@ extension CIBDocument {
     ///
     /// - Parameter workFactor: A multiplier for the amount of work that the change may cause (`WorkBudget`), or `nil`
     ///   to disable all limits.
-    private mutating func apply(_ change: CIBChange, workFactor: Int?, protectsRecords: Bool = true) throws(CIBFailure)
-        -> CIBChangeSummary
-    {
+    private mutating func apply(_ change: CIBChange, workFactor: Int?) throws(CIBFailure) -> CIBChangeSummary {
         let rules = change.subject.flatMap { ACLPermissions(in: self, for: $0) }
         try rules?.require(.write)
         try checkVersion(for: change)
@@ -73,12 +68,12 @@ extension CIBDocument {
             budget: workFactor.map { WorkBudget(forRequestOn: root, isRestricted: isRestricted, factor: $0) })
         let access = try rules?.access(to: root)
         var draft = self
-        let hidden = access.flatMap { HiddenContent(takenFrom: &draft.root, by: $0, takesExitReasons: protectsRecords) }
+        let hidden = access.flatMap { HiddenContent(takenFrom: &draft.root, by: $0) }
         trace.hasHiddenContent = hidden != nil
         for operation in change.operations { try draft.edit(operation.reducedToTargetSection, &trace) }
         if let rules { try hidden?.restore(in: &draft.root, by: rules) }
         if change.isFromClient { try ProtectedStatus(self).restore(in: &draft, &trace) }
-        if change.isFromClient, protectsRecords, trace.changedConfiguration {
+        if change.isFromClient, trace.changedConfiguration {
             try ProtectedRecords(configuration).enforce(in: &draft, after: change)
         }
         if let rules, let access { try rules.check(change, from: root, access, to: draft.root) }
@@ -88,7 +83,7 @@ extension CIBDocument {
         }
         if change.isFromClient { try StatusSectionCheck.check(draft.status, madeFrom: status) }
         if trace.isLimited { try ExpandedCIBSize.check(draft.root, madeFrom: root) }
-        if let rules, let access, protectsRecords {
+        if let rules, let access {
             try ChangeEffects(old: self, new: draft, rules: rules, access: access).check(
                 isFromClient: change.isFromClient)
         }

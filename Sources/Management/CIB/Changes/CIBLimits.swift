@@ -16,7 +16,9 @@ package enum CIBLimits {
     /// The maximum length in bytes of an attribute value, element text or comment.
     static let valueLength = 4 << 20
     /// The maximum number of attributes per element.
-    static let attributeCount = XMLLimits.untrustedAttributes
+    static let attributeCount = XMLLimits.attributes
+    /// The most `validationWork` that one change may cause, unless ACLs restrict the client.
+    static let validationLimit = 100_000_000
 
     /// Checks an element from a client, including its descendants, against the limits.
     ///
@@ -84,15 +86,23 @@ package enum CIBLimits {
         var work = 0
         var largest = element
         element.forEachDescendant { element in
-            let count = element.children.count
-            work += count * count / (XMLElement.listSections.contains(element.name) ? 16 : 2)
-            if count > largest.children.count { largest = element }
+            work += validationWork(of: element)
+            if element.children.count > largest.children.count { largest = element }
         }
-        guard work > (isRestricted ? 2_000_000 : 100_000_000) else { return }
-        throw CIBFailure(
+        guard work > (isRestricted ? 2_000_000 : validationLimit) else { return }
+        throw tooWide(largest)
+    }
+
+    /// Returns the steps that validating the sequence of an element's children takes.
+    static func validationWork(of element: XMLElement) -> Int {
+        element.children.count * element.children.count / (XMLElement.listSections.contains(element.name) ? 16 : 2)
+    }
+
+    static func tooWide(_ largest: XMLElement) -> CIBFailure {
+        CIBFailure(
             .malformed,
             "the change exceeds the work limit for validation: \(largest.name) would have \(largest.children.count) child elements. "
-                + "Split that element into smaller ones", elementID: largest.id)
+                + "Split that element into smaller ones", line: Int(largest.line), elementID: largest.id)
     }
 
     /// Rejects a query result that is much larger than the CIB itself, which can happen because matches may contain one

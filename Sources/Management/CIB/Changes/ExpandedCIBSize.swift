@@ -47,7 +47,7 @@ struct ExpandedCIBSize {
     }
 
     private mutating func extent(of element: XMLElement, ancestors: Int) throws(CIBFailure) -> Extent {
-        guard ancestors < CIBLimits.depth || !expandsReferences else { throw Self.tooDeep }
+        guard ancestors < CIBLimits.depth || !expandsReferences else { throw tooDeep }
         let margin = 2 * ancestors + 8
         var result = Extent(bytes: 2 * (element.name.utf8.count + margin) + element.text.utf8.count)
         for attribute in element.attributes {
@@ -87,11 +87,14 @@ struct ExpandedCIBSize {
             let measured = try extent(of: definition, ancestors: ancestors)
             extents[id] = measured
         }
-        guard ancestors + (extents[id]?.height ?? 0) <= CIBLimits.depth else { throw Self.tooDeep }
+        guard ancestors + (extents[id]?.height ?? 0) <= CIBLimits.depth else { throw tooDeep }
         return extents[id]
     }
 
-    private static let tooDeep = CIBFailure(
-        .malformed,
-        CIBLimits.tooDeep.message + ", with every id-ref expanded; check for an id-ref that refers to itself")
+    private var tooDeep: CIBFailure {
+        guard definitions != nil else { return CIBLimits.tooDeep }
+        return CIBFailure(
+            .malformed,
+            CIBLimits.tooDeep.message + ", with every id-ref expanded; check for an id-ref that refers to itself")
+    }
 }

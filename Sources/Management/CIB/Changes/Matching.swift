@@ -59,7 +59,7 @@ extension XMLElement {
 
 extension XMLElement {
     /// The name of the element in messages, such as `primitive id="a"`.
-    var title: String { name + (id.map { " id=\"\($0)\"" } ?? "") }
+    var title: String { name + (id.map { " " + quotedSetting("id", $0) } ?? "") }
 }
 
 extension CIBSection {

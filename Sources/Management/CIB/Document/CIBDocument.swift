@@ -106,7 +106,7 @@ extension CIBDocument {
             guard let text = root[name] else { return 0 }
             guard let value = UInt32(text) else {
                 throw CIBFailure(
-                    .schemaViolation, "\(name)=\"\(text)\" is not a number from 0 to \(UInt32.max)",
+                    .schemaViolation, "\(quotedSetting(name, text)) is not a number from 0 to \(UInt32.max)",
                     line: Int(root.line))
             }
             return value

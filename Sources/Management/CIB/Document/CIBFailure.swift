@@ -1,3 +1,4 @@
+internal import Basics
 package import XMLTree
 
 /// An error for an invalid CIB or a rejected change.
@@ -37,7 +38,7 @@ package struct CIBFailure: Error, Sendable, Equatable, CustomStringConvertible {
 
     package init(_ code: Code, _ message: String, line: Int = 0, elementID: String? = nil) {
         self.code = code
-        self.message = message
+        self.message = Excerpt.ofMessage(message)
         self.line = line
         self.elementID = elementID
     }
@@ -53,6 +54,7 @@ package struct CIBFailure: Error, Sendable, Equatable, CustomStringConvertible {
     }
 
     package var description: String {
-        (line > 0 ? "line \(line): " : "") + message + (elementID.map { " (in element id=\"\($0)\")" } ?? "")
+        (line > 0 ? "line \(line): " : "") + message
+            + (elementID.map { " (in element id=\"\(Excerpt.of($0))\")" } ?? "")
     }
 }

@@ -77,8 +77,6 @@ package struct CIBReplica: Sendable {
 
     /// The current CIB. Between a membership change and `synchronized`, it may be replaced by a better copy.
     package private(set) var document: CIBDocument
-    /// Whether changes are subject to `ProtectedRecords` and `PrivilegedSetting`. All members of a view must agree on it.
-    package var protectsRecords = true
 
     private let member: GroupMember
     private var transfer = StateTransfer<ReplicaVersion, ReplicaMessage.RequestedChange>()
@@ -378,7 +376,7 @@ extension CIBReplica {
         invariant(isSynchronized, "a change is applied before the members have equal CIBs")
         let isOwn = sender == member
         do {
-            let summary = try document.apply(change, protectsRecords: protectsRecords)
+            let summary = try document.apply(change)
             if summary.changedConfiguration { diskWrites.configurationChanged() }
             if !summary.isEmpty { effects.append(.applied(summary, from: sender)) }
             guard isOwn else { return }

@@ -1,3 +1,4 @@
+internal import Basics
 package import XMLTree
 
 /// A problem in a CIB: either an error, or a warning about something that is probably unintended.
@@ -21,7 +22,7 @@ package struct CIBProblem: Sendable, Equatable, CustomStringConvertible {
 
     package init(_ severity: Severity, _ message: String, line: Int = 0, elementID: String? = nil) {
         self.severity = severity
-        self.message = message
+        self.message = Excerpt.ofMessage(message)
         self.line = line
         self.elementID = elementID
     }
@@ -101,6 +102,15 @@ extension CIBDocument {
         let ordered = found.enumerated().sorted { ($0.element.line, $0.offset) < ($1.element.line, $1.offset) }
         problems += ordered.map(\.element) + FencingCheck.problems(in: configuration)
         return problems + pacemakerWarnings(besides: problems)
+    }
+
+    /// Like `verify()`, for a file that is to be loaded into a cluster. If it exceeds a limit, only that is reported,
+    /// because the other checks might take too long.
+    package func verifyAsFile() -> [CIBProblem] {
+        do { try CIBLimits.check(cib: root, asOneChange: true) } catch {
+            return [CIBProblem(.error, error.message, line: error.line, elementID: error.elementID)]
+        }
+        return verify()
     }
 
     /// Returns the additional problems that Pacemaker's `crm_verify` would report. They are returned as warnings,

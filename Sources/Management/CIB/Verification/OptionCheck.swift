@@ -56,19 +56,20 @@ struct OptionCheck {
             }
             // `default` and `#default` reset an option to its default value.
             guard !option.kind.accepts(value), !["default", "#default"].contains(value.lowercased()) else { continue }
-            report(.error, "\(name)=\"\(value)\": expected \(option.kind.description)", pair)
+            report(.error, "\(quotedSetting(name, value)): expected \(option.kind.description)", pair)
         }
     }
 
     /// Finds an option that has different values under its current name and under an old one.
     private mutating func checkOverriddenNames(_ pairs: [XMLElement], _ table: OptionTable) {
+        let first = Dictionary(pairs.map { ($0["name"], $0) }, uniquingKeysWith: { first, _ in first })
         for pair in pairs {
             guard let name = pair["name"], let value = pair["value"], let option = table[name], option.name != name,
-                let current = pairs.first(where: { $0["name"] == option.name })?["value"], current != value
+                let current = first[option.name]?["value"], current != value
             else { continue }
             report(
                 .warning,
-                "\(name)=\"\(value)\" has no effect: it is the old name of \(option.name), which is set to \"\(current)\". "
+                "\(quotedSetting(name, value)) has no effect: it is the old name of \(option.name), which is set to \"\(Excerpt.of(current))\". "
                     + "Remove one of them", pair)
         }
     }
@@ -91,9 +92,9 @@ struct OptionCheck {
                 report(.warning, "\(name) has no effect here: set it on the primitive of a service", pair)
             } else if name == "required-files" {
                 guard let path = value.split(separator: " ").first(where: { !$0.hasPrefix("/") }) else { continue }
-                report(.error, "required-files contains \"\(path)\": expected absolute paths", pair)
+                report(.error, "required-files contains \"\(Excerpt.of(path))\": expected absolute paths", pair)
             } else if HealthCheck.Target(value) == nil {
-                report(.error, "health-check=\"\(value)\": expected \(HealthCheck.Target.forms)", pair)
+                report(.error, "\(quotedSetting(name, value)): expected \(HealthCheck.Target.forms)", pair)
             } else if isMonitored != true, owner?["template"] == nil {
                 report(
                     .warning,
@@ -108,7 +109,7 @@ struct OptionCheck {
             guard let value = pair["value"], value != "off", value != "reboot" else { continue }
             report(
                 .warning,
-                "action=\"\(value)\" has no effect: the cluster chooses the action. Use pcmk_reboot_action or pcmk_off_action",
+                "\(quotedSetting("action", value)) has no effect: the cluster chooses the action. Use pcmk_reboot_action or pcmk_off_action",
                 pair)
         }
     }
@@ -119,7 +120,7 @@ struct OptionCheck {
         // Options from older versions are handled by the schema upgrade.
         switch LegacyOptions.fate(of: name, value: value) {
         case .dropped(let reason):
-            report(.warning, "\(name)=\"\(value)\" has no effect: \(reason)", pair)
+            report(.warning, "\(quotedSetting(name, value)) has no effect: \(reason)", pair)
             return
         case .renamed, .moved: return
         case nil: if ValueUpgradeTo4.renamedOptions[name] != nil { return }
@@ -128,7 +129,7 @@ struct OptionCheck {
         // Some agents store their own data among the cluster options, with names like `hana_ha1_glob_srmode`.
         if near.isEmpty, name.contains("_"), set.name == "cluster_property_set" { return }
         let hint = near.isEmpty ? "" : ". Did you mean \(near.joined(separator: " or "))?"
-        report(.warning, "\(name)=\"\(value)\" has no effect: there is no such \(what)\(hint)", pair)
+        report(.warning, "\(quotedSetting(name, value)) has no effect: there is no such \(what)\(hint)", pair)
     }
 
     /// Checks node attributes. Any name is allowed, so only names that are close to a special attribute are reported.
@@ -137,13 +138,13 @@ struct OptionCheck {
             guard let name = pair["name"], let value = pair["value"] else { continue }
             if let option = OptionTable.node[name] {
                 guard !option.kind.accepts(value) else { continue }
-                report(.error, "\(name)=\"\(value)\": expected \(option.kind.description)", pair)
+                report(.error, "\(quotedSetting(name, value)): expected \(option.kind.description)", pair)
             } else if name.utf8.count > 5,
                 let near = OptionTable.node.names.first(where: { editDistance(name, $0, upTo: 2) != nil })
             {
                 report(
                     .warning,
-                    "node attribute \(name)=\"\(value)\" has no special meaning to the cluster. Did you mean \(near)?",
+                    "node attribute \(quotedSetting(name, value)) has no special meaning to the cluster. Did you mean \(near)?",
                     pair
                 )
             }
@@ -166,7 +167,8 @@ struct OptionCheck {
                 else { continue }
                 let effect = name == "interval" ? ", so it would never recur" : ""
                 report(
-                    .error, "\(operation.title) has \(name)=\"\(value)\"\(effect): expected \(option.kind.description)",
+                    .error,
+                    "\(operation.title) has \(quotedSetting(name, value))\(effect): expected \(option.kind.description)",
                     operation)
             }
             guard let interval = Duration(intervalText: operation["interval"] ?? "0") else { continue }

@@ -18,7 +18,9 @@ struct ReferenceCheck {
             for (attribute, id) in resourceReferences(of: element) where !index.isResource(id) {
                 let what = index.elements[id].map { ", which is a \($0) element" } ?? ", which does not exist"
                 problems.append(
-                    error("\(element.title) refers to \(attribute)=\"\(id)\"\(what): expected a resource", element))
+                    error(
+                        "\(element.title) refers to \(quotedSetting(attribute, id))\(what): expected a resource",
+                        element))
             }
             if let problem = otherReference(of: element) { problems.append(problem) }
         }
@@ -28,7 +30,7 @@ struct ReferenceCheck {
     /// Returns the first reference to an ID that does not exist in the configuration.
     func firstDangling(in element: XMLElement) -> CIBProblem? {
         for (attribute, id) in references(of: element) where index.elements[id] == nil {
-            return error("\(element.title) refers to \(attribute)=\"\(id)\", which does not exist", element)
+            return error("\(element.title) refers to \(quotedSetting(attribute, id)), which does not exist", element)
         }
         for child in element.children {
             if let problem = firstDangling(in: child) { return problem }
@@ -69,36 +71,40 @@ struct ReferenceCheck {
     private func otherReference(of element: XMLElement) -> CIBProblem? {
         if let reference = element["id-ref"], index.elements[reference] != element.name {
             return error(
-                "\(element.title) refers to id-ref=\"\(reference)\", but no \(element.name) has that id", element)
+                "\(element.title) refers to \(quotedSetting("id-ref", reference)), but no \(element.name) has that id",
+                element)
         }
         switch element.name {
         case "primitive":
             if let template = element["template"], index.elements[template] != "template" {
-                return error("\(element.title) refers to template=\"\(template)\", which does not exist", element)
+                return error(
+                    "\(element.title) refers to \(quotedSetting("template", template)), which does not exist", element)
             }
         case "obj_ref":
             // Whether this is an error depends on the schema version, which is checked elsewhere.
             if let id = element.id, index.elements[id] == nil, !index.nodeNames.contains(NodeName(id)) {
                 var problem = CIBProblem(
-                    .warning, "a tag refers to id=\"\(id)\", which does not exist", line: Int(element.line),
+                    .warning, "a tag refers to \(quotedSetting("id", id)), which does not exist",
+                    line: Int(element.line),
                     elementID: element.id)
                 problem.isUnknownTagMember = true
                 return problem
             }
         case "role":
             if let id = element.id, index.elements[id] != "acl_role" {
-                return error("an ACL refers to role id=\"\(id)\", which does not exist", element)
+                return error("an ACL refers to role \(quotedSetting("id", id)), which does not exist", element)
             }
         case "rsc_location":
             if let node = element["node"], index.hasNodes, !index.nodeNames.contains(NodeName(node)) {
                 return CIBProblem(
-                    .warning, "\(element.title) refers to node=\"\(node)\", which is not in the cluster",
+                    .warning, "\(element.title) refers to \(quotedSetting("node", node)), which is not in the cluster",
                     line: Int(element.line), elementID: element.id)
             }
         case "fencing-level":
             let devices = element["devices"]?.split(separator: ",") ?? []
             if let unknown = devices.first(where: { !index.fencingDevices.contains(String($0)) }) {
-                return error("\(element.title) refers to \"\(unknown)\", which is not a fence device", element)
+                return error(
+                    "\(element.title) refers to \"\(Excerpt.of(unknown))\", which is not a fence device", element)
             }
         default: break
         }

@@ -94,7 +94,7 @@ struct UnsupportedSetting: Sendable {
 
     /// Returns the warning for an element that contains this setting.
     func message(_ element: XMLElement) -> String {
-        let name = element["name"].flatMap { name in element["value"].map { "\(name)=\"\($0)\"" } } ?? element.title
+        let name = element["name"].flatMap { name in element["value"].map { quotedSetting(name, $0) } } ?? element.title
         return "\(aspect.map { $0 + " in " } ?? "")\(name) has no effect: \(effect)"
     }
 

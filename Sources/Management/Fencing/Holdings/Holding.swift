@@ -50,7 +50,7 @@ package struct Holding: Sendable, Hashable {
     package var state = State.unknown
     /// The host that does the node's work, or `nil` if that is not known.
     package var host: HostIdentity?
-    /// Whether the daemon announces its departure, as it does from protocol version 4 on.
+    /// Whether the daemon was seen as a member, so that it would have announced its departure.
     package var announcesDeparture = false
     /// `false` if the daemon is known to run without a watchdog that other nodes may rely on.
     package var mayHaveWatchdog = true

@@ -68,18 +68,18 @@ package struct Holdings: Sendable, Equatable {
     package mutating func membersChanged(_ new: [FencingMember]) {
         members = new
         for record in records.values where record.state == .member && !new.contains(where: { $0.name == record.node }) {
-            records[record.node]?.state = record.announcesDeparture ? .lost : .unknown
+            records[record.node]?.state = .lost
         }
         for member in new {
             var record = records[member.name] ?? Holding(member.name)
-            if member.details?.isDeparting == true, record.incarnation == member.incarnation, record.proof == .stopped {
+            if member.details.isDeparting, record.incarnation == member.incarnation, record.proof == .stopped {
                 continue
             }
             if hasRebooted(member) { (record.leftRunning, record.deleted) = ([], []) }
-            if record.holdsNothing { record.host = member.details?.host }
+            if record.holdsNothing { record.host = member.details.host }
             (record.incarnation, record.state, record.mayHoldLocks) = (member.incarnation, .member, true)
-            record.announcesDeparture = member.details != nil
-            record.mayHaveWatchdog = member.details?.hasWatchdog ?? true
+            record.announcesDeparture = true
+            record.mayHaveWatchdog = member.details.hasWatchdog
             records[member.name] = record
         }
         invariant(records.values.count { $0.state == .member } <= new.count, "an absent node counts as a member")
@@ -87,7 +87,7 @@ package struct Holdings: Sendable, Equatable {
 
     /// Whether a node that is joining is known to have booted since its host was recorded.
     func hasRebooted(_ member: FencingMember) -> Bool {
-        guard let known = records[member.name]?.host, let host = member.details?.host else { return false }
+        guard let known = records[member.name]?.host, let host = member.details.host else { return false }
         return known.boot != host.boot
     }
 
@@ -96,7 +96,7 @@ package struct Holdings: Sendable, Equatable {
     package mutating func quorumConfirmed(inRing ring: UInt64) {
         for member in members {
             guard var record = records[member.name], record.state == .member else { continue }
-            (record.ring, record.host, record.leftRunning) = (max(record.ring, ring), member.details?.host, [])
+            (record.ring, record.host, record.leftRunning) = (max(record.ring, ring), member.details.host, [])
             records[member.name] = record
         }
     }
@@ -158,33 +158,9 @@ package struct Holdings: Sendable, Equatable {
         records[node] = record
     }
 
-    // MARK: - Protocol versions before 4
-
-    /// Records that a node which does not announce its departure has left without the DC's permission, or with actions
-    /// in flight.
+    /// Records that a node which the members have not seen leave was still expected to be a member.
     package mutating func leftUncleanly(_ node: String) {
         guard let record = records[node], record.proof == nil, !record.announcesDeparture else { return }
         records[node]?.state = .lost
-    }
-
-    /// Returns the records of the nodes that are not in `names`, in the form that older releases understand.
-    package func absent(except names: Set<String>) -> [AbsentNode] {
-        all.filter { !names.contains($0.node) && ($0.incarnation != nil || $0.isFenced) }.map {
-            AbsentNode($0.node, incarnation: $0.incarnation, hasEnded: $0.isFenced)
-        }
-    }
-
-    /// Takes over what the members know about absent nodes, this one included, when some run an older release.
-    package mutating func merge(absent: [AbsentNode]) {
-        for (name, known) in Dictionary(grouping: absent, by: \.name) {
-            // If members last saw different incarnations, it is impossible to know which one is the latest.
-            guard Set(known.map(\.incarnation)).count == 1 else {
-                if records[name]?.proof != nil { records[name]?.state = .unknown }
-                records[name]?.mayHoldLocks = true
-                continue
-            }
-            if records[name] == nil { records[name] = Holding(name, incarnation: known[0].incarnation) }
-            if known.contains(where: \.hasEnded), records[name]?.isFenced == false { release(name, by: .poweredOff) }
-        }
     }
 }

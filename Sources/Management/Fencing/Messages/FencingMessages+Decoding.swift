@@ -17,14 +17,6 @@ extension TargetIncarnation {
     }
 }
 
-extension AbsentNode {
-    package init(from reader: inout ByteReader) throws(DecodingFailure) {
-        let name = try reader.readText()
-        let incarnation = try reader.readFlag() ? try reader.read(UInt64.self) : nil
-        self.init(name, incarnation: incarnation, hasEnded: try reader.readFlag())
-    }
-}
-
 private func readDelay(from reader: inout ByteReader) throws(DecodingFailure) -> Duration? {
     try reader.readFlag() ? try reader.readDuration() : nil
 }

@@ -8,15 +8,6 @@ extension TargetIncarnation {
     }
 }
 
-extension AbsentNode {
-    package func write(to writer: inout ByteWriter) {
-        writer.write(name)
-        writer.write(incarnation != nil)
-        if let incarnation { writer.write(incarnation) }
-        writer.write(hasEnded)
-    }
-}
-
 extension FencingRequest {
     package func write(to writer: inout ByteWriter) {
         writer.write(id.rawValue)
@@ -72,10 +63,10 @@ extension FencingEvidence {
 }
 
 extension FencingStep.Result {
-    package func write(to writer: inout ByteWriter, knowsPoweredOff: Bool) {
+    package func write(to writer: inout ByteWriter) {
         switch self {
         case .succeeded: writer.write(UInt8(0))
-        case .poweredOff: writer.write(UInt8(knowsPoweredOff ? 4 : 0))
+        case .poweredOff: writer.write(UInt8(4))
         case .failed(let reason):
             writer.write(UInt8(1))
             writer.write(reason)

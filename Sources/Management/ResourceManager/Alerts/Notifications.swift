@@ -67,7 +67,7 @@ struct Notifications: Sendable {
         }
         if cluster.isSettled, cluster.phase != .departing {
             claim(in: cluster)
-            effects += sendSteps(in: surroundings)
+            effects += sendSteps()
         }
         return effects + arm(in: cluster)
     }
@@ -109,12 +109,10 @@ struct Notifications: Sendable {
         }
     }
 
-    private mutating func sendSteps(in surroundings: IncidentObserver.Surroundings) -> [ComponentEffect] {
+    private mutating func sendSteps() -> [ComponentEffect] {
         let unsent = steps.filter { !$0.isSent }.map(\.step)
         for index in steps.indices { steps[index].isSent = true }
-        if surroundings.cluster.protocolVersion >= 4 { return unsent.map { .send(.notification($0)) } }
-        // A member with an older release cannot read the steps. A message from every node is better than none.
-        return unsent.flatMap { apply($0, from: surroundings.cluster.settings.member, in: surroundings) }
+        return unsent.map { .send(.notification($0)) }
     }
 
     private mutating func apply(

@@ -3,6 +3,7 @@ internal import AccessControl
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Fencing
 import XMLTree
 
@@ -82,6 +83,11 @@ struct ClientRequests: Sendable {
             var change = access.change(operations, expecting: version, isFromClient: true)
             let changed = try access.dryRunBeforeSending(change)
             if let changed {
+                // This node's next daemon would refuse such a CIB.
+                do { try ConfigurationFormat.requireReadable(changed.configuration, of: "the new configuration") } catch
+                {
+                    throw ClientFailure(.invalid, error.description)
+                }
                 try WatchdogFencingTimeout.check(changed, in: cluster)
                 change.operations += try HoldingRules(cluster).check(changed)
             }
@@ -96,12 +102,12 @@ struct ClientRequests: Sendable {
             return try InjectedFailure.effects(for: resource, on: node, in: cluster) + [done]
         case .reloadService(let resource, let name):
             try cluster.requireMembership()
-            let node = try cluster.requireUpgradedMember(name)
+            let node = try cluster.requireMember(name)
             let key = ServiceReload.key(of: awaitMessage(for: id), in: cluster)
             return [.send(.reloadService(ServiceReload(resource: resource, node: node, key: key)))]
         case .runTask(let task, let name):
             try cluster.requireMembership()
-            return [.runTask(task, try cluster.requireUpgradedMember(name), id)]
+            return [.runTask(task, try cluster.requireMember(name), id)]
         case .attributes:
             let root = try access.policy.visibleCIB(nodeStates: attributes.elements(in: cluster.document))
             return [.respond(id, .elements(root.child("status")?.children ?? []))]
@@ -111,6 +117,9 @@ struct ClientRequests: Sendable {
             let secret = Secret(resource: resource, parameter: parameter, value: value, changed: cluster.wallTime)
             guard secret.isWellFormed else {
                 throw ClientFailure(.invalid, "cannot store \(secret): resource and parameter must be valid file names")
+            }
+            if let problem = value.flatMap(Secret.problem(withValue:)) {
+                throw ClientFailure(.invalid, "\(secret) \(problem)")
             }
             return [.send(.secret(secret, number: awaitMessage(for: id)))]
         case .shareSecrets:
@@ -357,15 +366,12 @@ extension ClusterView {
         }
     }
 
-    /// Returns the member with this name, provided that all members know the requests of protocol version 4.
-    fileprivate func requireUpgradedMember(_ name: String) throws(ClientFailure) -> NodeID {
+    /// Returns the member with this name, provided that the membership is not changing.
+    fileprivate func requireMember(_ name: String) throws(ClientFailure) -> NodeID {
         guard let node = node(named: name), isMember(node) else {
             throw ClientFailure(.notFound, "node \"\(name)\" is not a member of the cluster")
         }
         guard isSettled else { throw ClientFailure(.unavailable, "the cluster's membership is changing; try again") }
-        guard protocolVersion >= 4 else {
-            throw ClientFailure(.unavailable, "a member runs Lockstep 1.0.0 or older. Upgrade all nodes first")
-        }
         return node
     }
 

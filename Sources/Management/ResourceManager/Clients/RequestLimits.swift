@@ -49,6 +49,13 @@ package enum RequestLimits {
         case .setAttribute(let change):
             names = [change.node, change.name, change.set]
             try check("the attribute's value", bytes: change.value?.utf8.count ?? 0, limit: value)
+            // An attribute that already has such a name can still be removed.
+            if let text = change.value {
+                do throws(CIBFailure) {
+                    try CIBLimits.checkCharacters(of: change.name, "the attribute's name")
+                    try CIBLimits.checkCharacters(of: text, "the attribute's value")
+                } catch { throw ClientFailure(error) }
+            }
         case .setSecret(let resource, let parameter, let secret):
             for name in [resource, parameter] {
                 try check("a secret's name", bytes: name.utf8.count, limit: secretName)

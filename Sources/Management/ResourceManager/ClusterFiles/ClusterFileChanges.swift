@@ -70,11 +70,8 @@ struct ClusterFileChanges: Sendable {
     /// effects that make the change on this node, or only test it if the request is a dry run.
     mutating func delivered(_ order: ClusterFileRequest, in cluster: ClusterView) -> [ComponentEffect] {
         if order == vote?.order { vote?.delivered(to: cluster.members.map(\.node)) }
-        // The node may have joined since the proposal, and would continue as a cluster of its own. All members see that
-        // alike, but one with release 1.0.0 would carry out the final request anyway.
-        if case .remove(let node) = order.change.step, cluster.isMember(node.id),
-            order.isDryRun || cluster.protocolVersion >= 4
-        {
+        // The node may have joined since the proposal, and would continue as a cluster of its own.
+        if case .remove(let node) = order.change.step, cluster.isMember(node.id) {
             return [
                 .send(
                     .changedFiles(

@@ -82,13 +82,11 @@ struct ClusterFencing: Sendable {
     // MARK: - Membership
 
     mutating func addState(to hello: inout Hello, in cluster: ClusterView) {
-        let present = Set(cluster.groupMembers.map { cluster.name(of: $0.node) })
         hello.registered = registered.elements
         var records = fencer.holdings.all
         // Without fencing, nothing would ever release a host, so no host is refused in its place.
         if !cluster.options.isFencingEnabled { for index in records.indices { records[index].host = nil } }
-        hello.fencing = unsettled.makeReport(
-            fencer.operations, absent: fencer.holdings.absent(except: present), holdings: records)
+        hello.fencing = unsettled.makeReport(fencer.operations, holdings: records)
         hello.fencing.history = fencer.history.suffix(Self.sharedOutcomeLimit)
         hello.details = .init(
             host: cluster.settings.host, hasWatchdog: cluster.settings.watchdog != nil,
@@ -96,13 +94,8 @@ struct ClusterFencing: Sendable {
     }
 
     /// Merges what the members have reported.
-    ///
-    /// - Parameter interrupted: The nodes that have left with actions in flight.
-    mutating func membershipEstablished(
-        _ accounts: [(name: String, state: DeferredFencing.Report)], interrupted: [String]
-    ) {
+    mutating func membershipEstablished(_ accounts: [(name: String, state: DeferredFencing.Report)]) {
         unsettled.merge(accounts)
-        for name in interrupted { fencer.holdings.leftUncleanly(name) }
     }
 
     /// Resumes fencing after a membership change, once all members have the same state.
@@ -157,8 +150,8 @@ struct ClusterFencing: Sendable {
         }
     }
 
-    /// Lets the CIB decide about the absent nodes of which the record knows nothing: those that have just been added,
-    /// and those that left while a member ran release 1.0.0. Clients cannot write what it looks at.
+    /// Lets the CIB decide about the absent nodes of which the record knows nothing, such as those that have just been
+    /// added. Clients cannot write what it looks at.
     mutating func completeHoldings(in cluster: ClusterView) {
         fencer.holdings.forgetNodes { cluster.stateOwner(named: $0) != nil }
         fencer.holdings.resourcesConfigured(cluster.isConfigured)

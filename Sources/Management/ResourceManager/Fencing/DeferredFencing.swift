@@ -10,11 +10,9 @@ struct DeferredFencing: Sendable {
     struct Report: Equatable, Sendable {
         /// The fencing operations in progress, in the order in which they were requested.
         var operations: [FencingOperation] = []
-        /// The nodes that were once in the cluster with the sending member and are not members now.
-        var absent: [AbsentNode] = []
-        /// What the sending member knows each node to hold. Since protocol version 4.
+        /// What the sending member knows each node to hold.
         var holdings: [Holding] = []
-        /// The latest outcomes in its fencing history, oldest first. Since protocol version 4.
+        /// The latest outcomes in its fencing history, oldest first.
         var history: [FencingOutcome] = []
         /// Fencing messages that the sending member queued during an earlier membership change and has not handled yet.
         /// They are passed on because a joining node has never received them.
@@ -28,10 +26,10 @@ struct DeferredFencing: Sendable {
     mutating func hold(_ message: ManagerMessage) { messages.append(message) }
 
     /// Returns this node's fencing state, for the `Hello` message that it sends after a membership change.
-    mutating func makeReport(_ operations: [FencingOperation], absent: [AbsentNode], holdings: [Holding]) -> Report {
+    mutating func makeReport(_ operations: [FencingOperation], holdings: [Holding]) -> Report {
         reportedCount = messages.count
         known = nil
-        return Report(operations: operations, absent: absent, holdings: holdings, messages: messages)
+        return Report(operations: operations, holdings: holdings, messages: messages)
     }
 
     /// Merges the fencing state that all members have reported.
@@ -41,7 +39,7 @@ struct DeferredFencing: Sendable {
         var knowledge = FencingSyncState()
         var waiting: [ManagerMessage] = []
         for (name, account) in accounts {
-            knowledge.add(account.operations, absent: account.absent, holdings: account.holdings, reportedBy: name)
+            knowledge.add(account.operations, holdings: account.holdings, reportedBy: name)
             knowledge.history += account.history
             waiting += account.messages.filter { !waiting.contains($0) }
         }

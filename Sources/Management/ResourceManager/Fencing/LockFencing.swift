@@ -15,7 +15,7 @@ struct LockFencing: Sendable {
     ///
     /// - Parameter ring: The nodes in the Totem ring. Their daemons are running.
     mutating func requests(ring: [NodeID], fencer: Fencer, in cluster: ClusterView) -> [FencingRequest] {
-        guard cluster.isQuorate, cluster.options.isFencingEnabled, cluster.protocolVersion >= 4 else { return [] }
+        guard cluster.isQuorate, cluster.options.isFencingEnabled else { return [] }
         return cluster.settings.nodes.compactMap { node in
             guard !ring.contains(node.id), !cluster.isMember(node.id), cluster.holdings.mayHoldLocks(node.name),
                 !fencer.isFencing(node.name), fencer.canRelyOnWatchdog(of: node.name),

@@ -39,7 +39,7 @@ struct NodeFindings: Sendable {
 
     /// Sends the lists that the other members do not know yet.
     mutating func share(in cluster: ClusterView) -> [ComponentEffect] {
-        guard cluster.isSettled, cluster.protocolVersion >= 4 else { return [] }
+        guard cluster.isSettled else { return [] }
         defer { sent = own }
         return Source.allCases.filter { own[$0] ?? [] != sent[$0] ?? [] }.map {
             .send(.findings(source: $0.rawValue, own[$0] ?? []))

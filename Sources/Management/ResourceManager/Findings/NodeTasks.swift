@@ -125,9 +125,7 @@ struct NodeTasks: Sendable {
             let output = [.log, .lastLines].contains(kind) ? cluster.secrets.masking(outcome.output) : outcome.output
             let text = isSuccess ? output : Self.reason(for: outcome)
             let answer = ManagerMessage.taskFinished(origin: origin, number: number, isSuccess: isSuccess, text: text)
-            // A member that is too old for the answer may have joined meanwhile.
-            return (kind == .readiness ? readinessFindings() : [])
-                + (cluster.protocolVersion >= 4 ? [.send(answer)] : [])
+            return (kind == .readiness ? readinessFindings() : []) + [.send(answer)]
         case .readiness(let began):
             schedule.checked(in: cluster.now - began)
             let effects =

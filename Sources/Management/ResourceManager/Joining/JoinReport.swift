@@ -66,13 +66,6 @@ struct JoinReport {
 
     // MARK: - Transient attributes
 
-    /// This node's attributes as release 1.0.0 expects them in a `Hello` message.
-    var attributesForHello: [XMLElement] {
-        guard var element = own?.child("transient_attributes") else { return [] }
-        for set in element.children.indices { element.children[set].children.removeAll { $0["name"] == "shutdown" } }
-        return [element]
-    }
-
     private var attributeChanges: [CIBOperation] {
         let (mine, theirs, base) = (Self.attributes(in: own), Self.attributes(in: present), Self.attributes(in: common))
         let (edits, cleaned) = (NodeAttributeEdits(document: cluster.document), Set(cleanedResources))

@@ -17,9 +17,6 @@ import XMLTree
 /// - The report travels with the node's other CIB changes, so it cannot overwrite a later result or miss an earlier one.
 /// - A member that does not report is excluded, and then fenced like any lost node.
 ///
-/// Release 1.0.0 knows no pending members. While one runs it, each member puts its history into its `Hello` message,
-/// the DC writes that, and the members that can then correct it with their reports.
-///
 /// - Source: docs/development/joining.md.
 struct Joining: Sendable {
     /// The members whose state the CIB has, and has had without a gap since the DC recorded them.
@@ -49,9 +46,6 @@ struct Joining: Sendable {
         if !owesReport { memory.save([cluster.settings.node.stateID] + remotes, from: cluster.document) }
         memory.separated(from: left.map(\.node))
     }
-
-    /// Whether a DC may be about to record a member.
-    func expectsJoin(in cluster: ClusterView) -> Bool { owesReport || !recorded.isSuperset(of: cluster.groupMembers) }
 
     /// Notes that another member's CIB has replaced this node's.
     mutating func cibWasReplaced() { (recorded, owesReport) = ([], true) }
@@ -94,15 +88,9 @@ struct Joining: Sendable {
 
     /// Notes an announcement of the DC, which makes none before step 1.
     mutating func controllerIsActive(in cluster: ClusterView) {
-        if !owesReport, cluster.protocolVersion < 4, !recorded.isSuperset(of: cluster.groupMembers) {
-            // The history in this node's `Hello` message may have overwritten later results.
-            owesReport = memory.hasNewResults
-        }
         recorded = Set(cluster.groupMembers)
         if !owesReport { memory.forgetSeparations(from: cluster.members.map(\.node)) }
     }
-
-    mutating func resultRecorded() { memory.hasNewResults = true }
 
     /// Notes that a local client's change of an attribute has been applied to the winning CIB.
     mutating func attributeChanged(_ change: NodeAttributeChange) { if owesReport { memory.forget(change) } }
@@ -114,11 +102,7 @@ struct Joining: Sendable {
     mutating func beginReport(in cluster: ClusterView) -> Bool {
         guard cluster.isSettled, !isReporting else { return false }
         let own = DCElection.Member(node: cluster.settings.node, incarnation: cluster.incarnation)
-        isReporting =
-            cluster.protocolVersion >= 4
-            ? Self.isPending(own.node, in: cluster) && Self.describes(own, cluster.document)
-            : owesReport && recorded.contains(cluster.settings.member)
-                && cluster.document.nodeState(of: own.node) != nil
+        isReporting = Self.isPending(own.node, in: cluster) && Self.describes(own, cluster.document)
         if isReporting { owesReport = true }
         return isReporting
     }
@@ -157,15 +141,13 @@ struct Joining: Sendable {
     /// Returns the CIB operations of step 1 for a member that has sent `hello`.
     static func invitation(of member: DCElection.Member, _ hello: Hello?, in cluster: ClusterView) -> [CIBOperation] {
         let (node, document) = (cluster.named(member.node), cluster.document)
-        let isPending = cluster.protocolVersion >= 4
         var operations = NodeStates.deleteFormerStates(of: node, in: document)
         // What others have set while the same daemon was away is newer than its own values.
-        if isPending, describes(member, document) {
+        if describes(member, document) {
             operations += NodeStates.returned(node)
         } else {
-            operations += NodeStates.member(
-                node, incarnation: member.incarnation, isPending: isPending,
-                reported: isPending ? [] : hello?.history ?? [], reserved: cluster.lockedResources(of: node.id))
+            operations += NodeStates.invited(
+                node, incarnation: member.incarnation, reserved: cluster.lockedResources(of: node.id))
         }
         guard let isStandby = hello?.startsInStandby else { return operations }
         let change = NodeAttributeChange(
@@ -194,14 +176,12 @@ struct JoinMemory: Sendable {
     private(set) var own: [String: XMLElement] = [:]
     /// Those from the time when this node lost contact with the side whose CIB has won.
     private(set) var common: [String: XMLElement] = [:]
-    /// Whether an executor has recorded a result since `own` was saved.
-    var hasNewResults = false
     /// The attributes of an earlier daemon, which stand in for this node's state until its first report.
     fileprivate var inherited: XMLElement?
     private var separations: [NodeID: [String: XMLElement]] = [:]
 
     fileprivate mutating func save(_ ids: [String], from document: CIBDocument) {
-        (own, common, hasNewResults) = ([:], [:], false)
+        (own, common) = ([:], [:])
         for id in ids { own[id] = id == inherited?.id ? inherited : document.nodeState(of: NodeStateID(id)) }
     }
 

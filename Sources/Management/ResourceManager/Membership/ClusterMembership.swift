@@ -45,7 +45,8 @@ struct ClusterMembership: Sendable {
     func fencingMembers(in cluster: ClusterView) -> [FencingMember] {
         members.map {
             FencingMember(
-                cluster.name(of: $0.node), incarnation: $0.incarnation, details: election.hello(of: $0.node)?.details)
+                cluster.name(of: $0.node), incarnation: $0.incarnation,
+                details: election.hello(of: $0.node)?.details ?? .unknown)
         }
     }
 
@@ -127,11 +128,11 @@ struct ClusterMembership: Sendable {
     /// Queues a membership change, to be published as cluster events.
     ///
     /// - Returns: The nodes whose running actions are unknown, so that nothing may wait for their results: those that
-    ///   have left, and those that have come back without listing them, as release 1.0.0 does.
+    ///   have left and are not back.
     mutating func record(_ change: DCElection.Establishment, in cluster: ClusterView) -> [NodeID] {
         unpublished.add(change)
         defer { leftNodes = [] }
-        return (change.lost + leftNodes).filter { $0 != cluster.settings.node && hello(of: $0)?.actions == nil }
+        return (change.lost + leftNodes).filter { $0 != cluster.settings.node && hello(of: $0) == nil }
     }
 
     /// Chooses the DC and returns its node ID.
@@ -164,8 +165,7 @@ struct ClusterMembership: Sendable {
             ]
         }
         for node in changes.joined.map(cluster.named) {
-            // While a member runs release 1.0.0, only the node itself knows.
-            if let report = node.id == cluster.settings.node ? crash.report : hello(of: node.id)?.crashReport {
+            if let report = hello(of: node.id)?.crashReport {
                 effects += [
                     .publish(.daemonCrashed(node: node.name, report: report)),
                     .log(.warning, "lockstepd on \(node.name) has been restarted after a crash; see \(report) there"),

@@ -49,7 +49,7 @@ struct MemberHealth: Sendable {
     mutating func defectsRead(_ defects: NodeDefects, in cluster: ClusterView) -> [ComponentEffect] {
         ownDefects = defects
         let isKnown = defects == reportedDefects[cluster.settings.node, default: NodeDefects()]
-        return !isKnown && cluster.isSettled && cluster.protocolVersion >= 4 ? [.send(.defects(defects))] : []
+        return !isKnown && cluster.isSettled ? [.send(.defects(defects))] : []
     }
 
     /// Returns the defects of the members that have any, by node name.

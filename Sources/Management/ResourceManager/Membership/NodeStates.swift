@@ -4,26 +4,17 @@ import XMLTree
 
 /// Builds the CIB operations that write `node_state` elements, in the format of Pacemaker 2.1.5.
 enum NodeStates {
-    /// Returns the CIB operations that record a node as a member, in place of all that the CIB has about it.
+    /// Returns the CIB operations that record a node as a pending member, in place of all that the CIB has about it.
     ///
-    /// - Parameters:
-    ///   - isPending: Whether the node has yet to write its `JoinReport`.
-    ///   - reported: Its `lrm_resource` and `transient_attributes` elements. Other resources will be probed there.
-    ///   - reserved: The `lrm_resource` elements that `shutdown-lock` kept for the node while it was down.
-    static func member(
-        _ node: NamedNode, incarnation: UInt64, isPending: Bool, reported: [XMLElement], reserved: [XMLElement]
-    ) -> [CIBOperation] {
-        let id = node.id.stateID
-        var state = onlineElement(node, join: isPending ? "pending" : "member")
+    /// - Parameter reserved: The `lrm_resource` elements that `shutdown-lock` kept for the node while it was down.
+    static func invited(_ node: NamedNode, incarnation: UInt64, reserved: [XMLElement]) -> [CIBOperation] {
+        var state = onlineElement(node, join: "pending")
         state[Joining.incarnationAttribute] = String(incarnation)
         state.children = [
-            history(of: node.id, reported.filter { $0.name == "lrm_resource" }, reserved: reserved),
-            TransientAttributes.element("#feature-set", CIBDocument.featureSet, ofNode: id),
+            history(of: node.id, [], reserved: reserved),
+            TransientAttributes.element("#feature-set", CIBDocument.featureSet, ofNode: node.id.stateID),
         ]
         return [.replace(state, in: .section(.status), allowsCreation: true)]
-            + reported.filter { $0.name == "transient_attributes" }.map {
-                .modify(XMLElement("node_state", ["id": id], children: [$0]), in: .section(.status))
-            }
     }
 
     /// Records that a daemon which the CIB already describes is back, and must report its state.
@@ -106,13 +97,6 @@ enum NodeStates {
 
     /// Returns whether a `node_state` is one that `fenced` has written.
     static func isFenced(_ state: XMLElement?) -> Bool { state?["crm-debug-origin"] == "fencing_confirmed" }
-
-    /// Records that a node is about to shut down. From protocol version 4 on, its `DepartureNotice` does that instead.
-    static func expectedDown(_ node: NamedNode) -> [CIBOperation] {
-        let state = XMLElement(
-            "node_state", ["id": String(node.id.rawValue), "crm-debug-origin": "do_shutdown", "expected": "down"])
-        return [.modify(state, in: .section(.status))]
-    }
 
     private static func element(
         _ node: NamedNode, inMembership: Bool, isOnline: Bool, join: String, expected: String,

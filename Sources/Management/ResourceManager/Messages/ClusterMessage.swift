@@ -12,7 +12,7 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
     case manager(ManagerMessage)
 
     /// The protocol versions that this build can speak.
-    static let versions: ClosedRange<ProtocolVersion> = 3...4
+    static let versions: ClosedRange<ProtocolVersion> = 4...4
 
     var lifetime: MessageLifetime {
         switch self {

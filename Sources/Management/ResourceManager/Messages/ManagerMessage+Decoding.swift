@@ -164,13 +164,18 @@ extension Hello {
         let hasState = try reader.readFlag()
         let isStandby = try reader.readFlag()
         startsInStandby = hasState ? isStandby : nil
-        history = try reader.readList { (reader) throws(DecodingFailure) in try reader.readElement() }
+        _ = try reader.readList { (reader) throws(DecodingFailure) in try reader.readElement() }
         notes = try reader.readList { (reader) throws(DecodingFailure) in try AttributeNotes.Note(from: &reader) }
         registered = try reader.readList { (reader) throws(DecodingFailure) in try reader.readElement() }
         fencing.operations = try reader.readList { (reader) throws(DecodingFailure) in
             try FencingOperation(from: &reader)
         }
-        fencing.absent = try reader.readList { (reader) throws(DecodingFailure) in try AbsentNode(from: &reader) }
+        // This list names the absent nodes, of which the holdings say more.
+        _ = try reader.readList { (reader) throws(DecodingFailure) in
+            _ = try reader.readText()
+            if try reader.readFlag() { _ = try reader.read(UInt64.self) }
+            _ = try reader.readFlag()
+        }
         fencing.messages = try reader.readList { (reader) throws(DecodingFailure) in
             try ManagerMessage.readFencing(from: &reader, version: version)
         }
@@ -181,7 +186,6 @@ extension Hello {
             try AttributeStore.RemoteEntry(from: &reader)
         }
         witnessProblem = try reader.readOptionalText()
-        guard version >= 4 else { return }
         details = try reader.readFlag() ? try FencingMember.Details(from: &reader) : nil
         fencing.holdings = try reader.readList { (reader) throws(DecodingFailure) in try Holding(from: &reader) }
         fencing.history = try reader.readList { (reader) throws(DecodingFailure) in

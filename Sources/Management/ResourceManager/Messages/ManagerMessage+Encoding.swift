@@ -121,7 +121,7 @@ extension ManagerMessage {
         case .fencingStepFinished(let id, let result):
             writer.write(Kind.fencingStepFinished.rawValue)
             id.write(to: &writer)
-            result.write(to: &writer, knowsPoweredOff: version >= 4)
+            result.write(to: &writer)
         case .fencingEvidence(let report):
             writer.write(Kind.fencingEvidence.rawValue)
             report.write(to: &writer)
@@ -180,11 +180,11 @@ extension Hello {
         writer.writeList(attributes) { writer, entry in entry.write(to: &writer) }
         writer.write(startsInStandby != nil)
         writer.write(startsInStandby ?? false)
-        writer.writeList(version >= 4 ? [] : history) { writer, element in writer.write(element) }
+        writer.writeUnusedList()
         writer.writeList(notes) { writer, note in note.write(to: &writer) }
         writer.writeList(registered) { writer, element in writer.write(element) }
         writer.writeList(fencing.operations) { writer, operation in operation.write(to: &writer) }
-        writer.writeList(fencing.absent) { writer, node in node.write(to: &writer) }
+        writer.writeUnusedList()
         writer.writeList(fencing.messages) { writer, message in message.write(to: &writer, version: version) }
         writer.writeList(proofs) { writer, proof in
             writer.write(proof.node.rawValue)
@@ -192,7 +192,6 @@ extension Hello {
         }
         writer.writeList(remoteAttributes) { writer, entry in entry.write(to: &writer) }
         writer.write(witnessProblem)
-        guard version >= 4 else { return }
         writer.write(details != nil)
         details?.write(to: &writer)
         writer.writeList(fencing.holdings) { writer, holding in holding.write(to: &writer) }
@@ -201,13 +200,18 @@ extension Hello {
             writer.write(outcome.wasTargetGone)
             writer.write(outcome.isFencingTest)
         }
-        writer.writeList(actions ?? []) { writer, entry in
+        writer.writeList(actions) { writer, entry in
             entry.order.write(to: &writer)
             writer.write(entry.controller.rawValue)
         }
         writer.write(crashReport)
         if crashReport != nil { writer.write(downNodes) }
     }
+}
+
+extension ByteWriter {
+    /// Fills the place of a list that protocol version 4 has, and that no receiver uses.
+    fileprivate mutating func writeUnusedList() { writeList([UInt8]()) { $0.write($1) } }
 }
 
 extension OperationKey {

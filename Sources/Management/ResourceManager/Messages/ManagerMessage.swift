@@ -19,14 +19,14 @@ enum ManagerMessage: Sendable, Equatable {
     case forget(resource: String, node: NodeStateID)
     /// The DC permits a node to shut down.
     case shutDown(NodeID)
-    /// The sender is about to leave in a clean shutdown. Since protocol version 4.
+    /// The sender is about to leave in a clean shutdown.
     case departing(DepartureNotice)
     case activity(ActivityAnnouncement)
-    /// The DC says when it will retry the resources that have failed on every node. Since protocol version 4.
+    /// The DC says when it will retry the resources that have failed on every node.
     case retriesPlanned([PlannedRetry])
     /// What the sender remembers of deleted resources (`DeletedResources.element`), after a membership change.
     case deletedResources(XMLElement)
-    /// Asks a member to reload a service. It answers with `serviceReloaded`. Since protocol version 4.
+    /// Asks a member to reload a service. It answers with `serviceReloaded`.
     case reloadService(ServiceReload)
     case serviceReloaded(key: String, failure: String?)
     /// Asks the DC for a new transition, because the sender has made a change that affects scheduling.
@@ -41,16 +41,14 @@ enum ManagerMessage: Sendable, Equatable {
     case witnessProblem(String?)
     /// Whether the sender's daemon is enabled at boot, which is assumed in each new view.
     case enabledAtBoot(Bool)
-    /// The sender's crashes and invariant violations. Each new view assumes none. Since protocol version 4.
+    /// The sender's crashes and invariant violations. Each new view assumes none.
     case defects(NodeDefects)
-    /// Replaces the sender's findings from one `NodeFindings.Source`. Each new view assumes none. Since protocol
-    /// version 4.
+    /// Replaces the sender's findings from one `NodeFindings.Source`. Each new view assumes none.
     case findings(source: UInt8, [NodeFinding])
-    /// Asks a member to run a task. It answers with `taskFinished`. Since protocol version 4.
+    /// Asks a member to run a task. It answers with `taskFinished`.
     case runTask(NodeTask, node: NodeID, number: UInt64)
     /// `origin` and `number` identify the request, and `text` is the task's output or the reason for its failure.
     case taskFinished(origin: NodeID, number: UInt64, isSuccess: Bool, text: String)
-    /// Since protocol version 4.
     case notification(NotificationStep)
     case attribute(AttributeUpdate)
     /// Tells all members to remember a transient attribute that has no place in the CIB: one that was deleted, or one
@@ -62,7 +60,6 @@ enum ManagerMessage: Sendable, Equatable {
     case fencingStepRequested(FencingStep, executor: String)
     case fencingStepFinished(FencingStep.ID, FencingStep.Result)
     case fencingFinished(FencingOutcome)
-    /// Since protocol version 4.
     case fencingEvidence(FencingEvidence)
     /// Clears the fencing history of `target`, or of all nodes if it is `nil`.
     case fencingForgotten(target: String?)
@@ -103,11 +100,8 @@ struct Hello: Equatable {
     /// The transient attributes that the sender remembers outside the CIB: the names of deleted attributes, and
     /// attributes set for nodes that have never joined.
     var notes: [AttributeNotes.Note] = []
-    /// The node's operation history and transient attributes, if a member may be joining. Only protocol version 3 sends
-    /// them here; see `Joining`.
-    var history: [XMLElement] = []
-    /// The actions that the node has received and not reported yet, or `nil` in protocol version 3.
-    var actions: [InFlightActions.Entry]?
+    /// The actions that the node has received and not reported yet.
+    var actions: [InFlightActions.Entry] = []
     /// The fence devices and levels that are registered outside the configuration.
     var registered: [XMLElement] = []
     /// The fencing operations that the member knows are in progress.
@@ -118,9 +112,8 @@ struct Hello: Equatable {
     var remoteAttributes: [AttributeStore.RemoteEntry] = []
     /// As in `ManagerMessage.witnessProblem`.
     var witnessProblem: String?
-    /// Since protocol version 4.
     var details: FencingMember.Details?
-    /// As in `CrashRecovery.report`. Since protocol version 4.
+    /// As in `CrashRecovery.report`.
     var crashReport: String?
     /// The IDs of the nodes that the journal lists as down, separated by spaces. It is sent only with `crashReport`.
     var downNodes = ""

@@ -56,9 +56,7 @@ struct EndedMaintenance: Sendable {
         for node in cluster.document.status.children("node_state").compactMap(\.id) {
             for history in cluster.document.histories(of: NodeStateID(node))?.children ?? [] {
                 guard let id = history.id, isConcerned(node, id), let agent = AgentReference(of: history),
-                    agent.standard != .stonith, !agent.isConnection,
-                    // Release 1.0.0 would record the probe with the configured parameters, and so hide a change.
-                    cluster.protocolVersion >= 4 || !mayEndActive(sortedHistory(of: history))
+                    agent.standard != .stonith, !agent.isConnection
                 else { continue }
                 pending[node, default: []].insert(id)
             }

@@ -115,9 +115,8 @@ struct ShutdownSequence: Sendable {
         {
             return effects
         }
-        if cluster.protocolVersion >= 4,
-            leavesLast && !unfinishedMembers(in: cluster).isEmpty || isNeededForQuorum(in: cluster)
-                || isNeededAsRelay(facts.network, in: cluster)
+        if leavesLast && !unfinishedMembers(in: cluster).isEmpty || isNeededForQuorum(in: cluster)
+            || isNeededAsRelay(facts.network, in: cluster)
         {
             obstacle = .otherNodes
             defer { sent = .ready }
@@ -129,7 +128,7 @@ struct ShutdownSequence: Sendable {
         let unrecorded = Set(facts.resourcesThatMayRun).subtracting(left).sorted()
         let notice = DepartureNotice(stage: .final, leftRunning: left, unrecorded: unrecorded)
         return (left.isEmpty ? [] : [.log(.warning, "exiting without stopping \(names)")])
-            + [cluster.protocolVersion >= 4 ? .send(.departing(notice)) : .depart]
+            + [.send(.departing(notice))]
     }
 
     /// Returns the resources that may be active according to the CIB, and the configured ones that only the inventory

@@ -9,7 +9,7 @@ extension UnitDefaults {
         if !isRecurring, !isMonitored() { meta[UnitOperation.unmonitoredFlag] = "true" }
         guard meta["timeout"] == nil else { return }
         meta[UnitOperation.unitTimeoutFlag] = "true"
-        // This is for remote nodes and older releases. The timeout of a recurring operation is part of its digest.
+        // This is for remote nodes. The timeout of a recurring operation is part of its digest.
         if !isRecurring { meta["timeout"] = "\(UnitOperation.defaultTimeout.milliseconds)ms" }
     }
 }

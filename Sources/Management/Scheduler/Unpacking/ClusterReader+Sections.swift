@@ -149,10 +149,13 @@ extension ClusterReader {
         state.nodes[index].attributes["#kind"] = kind == .remote ? "remote" : "cluster"
         if kind == .remote { state.hasRemoteNodes = true }
         // Keep the nodes sorted by name: insert before the first one that does not compare less.
-        let position =
-            state.nodeOrder.firstIndex { TextValue.compareNumerically(state.nodes[$0].name, name) >= 0 }
-            ?? state.nodeOrder.count
-        state.nodeOrder.insert(index, at: position)
+        var range = state.nodeOrder.indices
+        while !range.isEmpty {
+            let middle = range.lowerBound + range.count / 2
+            let isLess = TextValue.compareNumerically(state.nodes[state.nodeOrder[middle]].name, name) < 0
+            range = isLess ? middle + 1..<range.upperBound : range.lowerBound..<middle
+        }
+        state.nodeOrder.insert(index, at: range.lowerBound)
         if state.nodeByName[NodeName(name)] == nil { state.nodeByName[NodeName(name)] = index }
         placement.resize(resources: state.resources.count, nodes: state.nodes.count)
         return index

@@ -1,3 +1,5 @@
+internal import Basics
+
 /// An error or warning about a configuration file, with its location.
 package struct ConfigurationProblem: Sendable, Equatable, CustomStringConvertible {
     package enum Severity: Sendable, Equatable {
@@ -18,7 +20,7 @@ package struct ConfigurationProblem: Sendable, Equatable, CustomStringConvertibl
         self.severity = severity
         self.file = file
         self.line = line
-        self.message = message
+        self.message = message.shorteningLines(to: 500)
     }
 
     /// The problem in the format that compilers use: `file:line: error: message`.
@@ -32,5 +34,13 @@ package struct ConfigurationProblem: Sendable, Equatable, CustomStringConvertibl
 package struct ConfigurationFailure: Error, Sendable, Equatable, CustomStringConvertible {
     package let problems: [ConfigurationProblem]
 
-    package var description: String { problems.map(\.description).joined(separator: "\n") }
+    /// A file of another kind has a problem on every line.
+    private static let shownLimit = 50
+
+    package var description: String {
+        let shown = problems.filter { problems.count <= Self.shownLimit || $0.severity == .error }.prefix(
+            Self.shownLimit)
+        let rest = shown.count < problems.count ? ["and \(problems.count - shown.count) more errors and warnings"] : []
+        return (shown.map(\.description) + rest).joined(separator: "\n")
+    }
 }

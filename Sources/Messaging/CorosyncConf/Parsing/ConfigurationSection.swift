@@ -1,3 +1,5 @@
+internal import Basics
+
 /// A section of corosync.conf(5), parsed but not yet interpreted.
 struct ConfigurationSection {
     struct Entry {
@@ -18,6 +20,8 @@ struct ConfigurationSection {
 extension ConfigurationSection {
     /// The maximum nesting depth of sections. The format itself uses three levels.
     static let depthLimit = 8
+    /// The maximum number of lines. The largest cluster needs about a tenth.
+    static let lineLimit = 20_000
 
     /// Parses the syntax of corosync.conf(5): `name {`, `}`, `key: value`, and comment lines that start with `#`.
     ///
@@ -26,11 +30,25 @@ extension ConfigurationSection {
     static func parse(_ text: String, file: String, problems: inout [ConfigurationProblem]) -> ConfigurationSection {
         var open = [ConfigurationSection(name: "", line: 0)]
         var number = 0
-        for raw in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline) {
+        let lines = text.split(maxSplits: lineLimit, omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        guard lines.count <= lineLimit || lines[lineLimit].isEmpty else {
+            problems.append(
+                .init(.error, file: file, line: 0, "the file has more than the limit of \(lineLimit) lines"))
+            return open[0]
+        }
+        for raw in lines {
             number += 1
             let line = raw.trimmed
             if line.isEmpty || line.hasPrefix("#") { continue }
-            switch ConfigurationLine(line) {
+            guard !CombiningMarks.areExcessive(in: String(line)) else {
+                problems.append(.init(.error, file: file, line: number, CombiningMarks.complaint))
+                continue
+            }
+            let parsed = ConfigurationLine(line)
+            if let (severity, message) = parsed.encodingProblem(in: line) {
+                problems.append(.init(severity, file: file, line: number, message))
+            }
+            switch parsed {
             case .sectionStart(let name):
                 if open.count > depthLimit {
                     problems.append(
@@ -49,10 +67,12 @@ extension ConfigurationSection {
             case .entry(let key, let value):
                 open[open.count - 1].entries.append(Entry(key: key, value: value, line: number))
             case .malformed:
+                // The line may be a mistyped setting of the cluster key.
+                let shown = line.firstRange(of: "key").map { line[..<$0.upperBound] + " …" } ?? line
                 problems.append(
                     .init(
                         .error, file: file, line: number,
-                        "expected 'key: value', 'section {' or '}', found '\(line.prefix(60))'"))
+                        "expected 'key: value', 'section {' or '}', found '\(shown.prefix(60))'"))
             }
         }
         while open.count > 1, let unclosed = open.popLast() {
@@ -87,12 +107,24 @@ private enum ConfigurationLine {
             self = .malformed
         }
     }
-}
 
-extension Substring {
-    var trimmed: Substring {
-        var rest = drop(while: \.isWhitespace)
-        while let last = rest.last, last.isWhitespace { rest.removeLast() }
-        return rest
+    /// Reports invalid UTF-8, and characters that only look like plain ones.
+    ///
+    /// Only invalid bytes in a name are an error: they are usually the no-break spaces of an indentation, and hide every
+    /// setting. A cluster may well be running with anything else.
+    func encodingProblem(in line: Substring) -> (ConfigurationProblem.Severity, String)? {
+        guard line.utf8.contains(where: { $0 >= 0x80 }) else { return nil }
+        let invalid = "bytes that are not valid UTF-8; the encoding may be Windows-1252 or Latin-1"
+        let (name, value) =
+            switch self {
+            case .entry(let key, let value): (key, value)
+            case .sectionStart(let name): (name, "")
+            case .sectionEnd, .malformed: (String(line), "")
+            }
+        if name.unicodeScalars.contains(UserText.replacement) { return (.error, "the line has \(invalid)") }
+        let causes = (name + value).unicodeScalars.lazy.compactMap {
+            $0 == UserText.replacement ? invalid : $0.lookalikeName
+        }
+        return causes.first.map { (.warning, "the line has \($0)") }
     }
 }

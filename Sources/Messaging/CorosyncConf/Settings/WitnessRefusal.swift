@@ -1,6 +1,6 @@
 /// A node's reason for not using a witness, if the setup can do something about it.
 ///
-/// The protocol of 1.0.0 carries a refusal only as text. These phrases are thus part of it, and must not be reworded.
+/// The witness's protocol carries a refusal only as text. These phrases are thus part of it, and must not be reworded.
 package enum WitnessRefusal: Equatable, CustomStringConvertible {
     case unreachable
     case needsWatchdogTimeout(seconds: Int)

@@ -28,7 +28,7 @@ package struct WitnessVote: Sendable {
     /// Whether this node's own handover has been sent.
     package private(set) var hasHandedOver = false
     private var peerHandoverRing: UInt32?
-    /// The version of the record that the peer has announced in this ring, or 0. Release 1.0.0 announces none.
+    /// The version of the record that the peer has announced in this ring, or 0.
     package private(set) var peerRecordVersion: UInt32 = 0
 
     /// Returns whether the peer has handed over as of the ring with this sequence number.

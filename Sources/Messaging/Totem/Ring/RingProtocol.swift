@@ -14,7 +14,7 @@ package import Basics
 /// - Safe delivery is implemented. In a pair, the token then waits briefly at the sender of the message.
 /// - A single node holds its token instead of rotating it.
 /// - The link matrix prevents merges that cannot succeed, and chooses which node leaves.
-/// - Without Corosync or 1.0.0 nodes, an idle ring rests sooner, and timeouts do not grow with it; see `RingTiming`.
+/// - Without Corosync nodes, an idle ring rests sooner, and timeouts do not grow with it; see `RingTiming`.
 ///
 /// - Source: Amir, Moser, Melliar-Smith, Agarwal, Ciarfella: "The Totem Single-Ring Ordering and Membership Protocol",
 ///   1995.

@@ -2,11 +2,11 @@ internal import Basics
 
 /// Derives how an idle ring holds the token from the configured timeouts and the members of the ring.
 ///
-/// A ring with a node that runs Corosync or Lockstep 1.0.0 uses the configured timeouts. Every member knows what the
+/// A ring with a node that runs Corosync uses the configured timeouts. Every member knows what the
 /// others run before it joins them, so all members of a ring come to the same result.
 struct RingTiming: Sendable {
     var configured: TotemTimeouts
-    /// The nodes that run a release after 1.0.0, apart from this one.
+    /// The nodes that run Lockstep, apart from this one.
     var reporting = NodeSet()
 
     func timeouts(for members: NodeSet, node: NodeID) -> TotemTimeouts {

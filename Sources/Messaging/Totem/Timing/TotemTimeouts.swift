@@ -34,7 +34,7 @@ package struct TotemTimeouts: Sendable, Equatable {
     /// in cmap and has no effect, because Kronosnet monitors the links.
     package var downcheck: Duration
 
-    // `RingTiming` sets the following for a ring in which no member runs Corosync or Lockstep 1.0.0.
+    // `RingTiming` sets the following for a ring in which no member runs Corosync.
 
     /// Whether the token is held for `idleHold` as soon as all members have all messages, and not only after
     /// `seqno_unchanged_const` rotations. Only the representative is then asked to release it.

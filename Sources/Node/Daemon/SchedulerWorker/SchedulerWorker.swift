@@ -95,7 +95,7 @@ final class SchedulerWorker {
             finish(.failed(String(decoding: frame.content, as: UTF8.self)))
         case .computed:
             do {
-                finish(.computed(try ComputedSchedule(xml: XMLElement(parsing: frame.content))))
+                finish(.computed(try ComputedSchedule(xml: XMLElement(parsingOwn: frame.content))))
             } catch { fail("cannot parse the scheduler's reply: \(error)") }
         }
     }

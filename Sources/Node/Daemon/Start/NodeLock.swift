@@ -10,10 +10,9 @@ package final class NodeLock {
     package init(path: String) throws(DaemonFailure) {
         // The property is assigned last, because `deinit` also runs when a fully initialized object throws, and would
         // close the descriptor twice.
+        // Any user who could read the file could lock it.
         let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         if descriptor < 0 { throw DaemonFailure(.system, "\(path): \(String(cString: strerror(errno)))") }
-        // Any user who can read the file can lock it. Release 1.0.0 has left it readable.
-        fchmod(descriptor, 0o600)
         var patience = 200
         while flock(descriptor, LOCK_EX | LOCK_NB) != 0 {
             let reason = errno

@@ -24,9 +24,6 @@ package struct NodeSettings: Sendable {
     /// This node's addresses on the cluster's links. With Corosync as the messaging layer, host names are not resolved.
     var linkAddresses: [String] { transport?.ownAddresses.values.compactMap(\.host) ?? local.addresses.map(\.address) }
 
-    /// The size limit for corosync.conf. A real one has a few kilobytes, so anything larger is the wrong file.
-    static let configurationLimit = 4 << 20
-
     /// Reads the configuration and the key, and resolves host names.
     ///
     /// - Parameter running: on a reload, the current settings. Some of them cannot change without a restart.
@@ -38,9 +35,8 @@ package struct NodeSettings: Sendable {
         socketLocations = places
         let file = options.configuration ?? directory.configuration
         var warnings: [String] = []
-        let text = try Self.read(file, limit: Self.configurationLimit, purpose: "cluster configuration")
-        self.text = String(decoding: text, as: UTF8.self)
-        var cluster = try Self.cluster(self.text, file: file, warnings: &warnings)
+        text = try Self.readText(file)
+        var cluster = try Self.cluster(text, file: file, warnings: &warnings)
         changesNeedingRestart = running.map { cluster.revertChangesRequiringRestart(of: $0.cluster) } ?? []
         do {
             let found = try cluster.localNode(
@@ -127,6 +123,7 @@ package struct NodeSettings: Sendable {
             warnings += problems.map(\.description)
             let variables = PacemakerEnvironment.present
             warnings += variables.remarks + variables.overrideWarnings(by: settings.logging)
+            warnings += EnvironmentFile.installed.flatMap(\.warnings)
             let access = AccessList(users: settings.lockstep.allowedUsers, groups: settings.lockstep.allowedGroups)
             warnings += access.unknown.map { "uidgid: this node has no user or group '\($0)'" }
             return settings
@@ -138,8 +135,7 @@ package struct NodeSettings: Sendable {
         let uidgidDirectory = (file.lastIndex(of: "/").map { file[..<$0] + "/" } ?? "") + "uidgid.d"
         let files = Directory.regularFiles(in: String(uidgidDirectory))
         return try files.map { (file) throws(DaemonFailure) in
-            let text = try read(file, limit: configurationLimit, purpose: "uidgid configuration")
-            return (file, String(decoding: text, as: UTF8.self))
+            (file, try readText(file, purpose: "uidgid configuration"))
         }
     }
 
@@ -152,9 +148,19 @@ package struct NodeSettings: Sendable {
         }
     }
 
+    /// Reads a file in the format of corosync.conf. Its parser reports the invalid bytes that matter.
+    static func readText(_ path: String, purpose: String = "cluster configuration") throws(DaemonFailure) -> String {
+        let bytes = try read(path, limit: ClusterSettings.fileSizeLimit, purpose: purpose)
+        do { return try UserText.decode(bytes, replacesInvalid: true) } catch {
+            throw DaemonFailure(.configuration, "\(path): \(error)")
+        }
+    }
+
     private static func read(_ path: String, limit: Int, purpose: String) throws(DaemonFailure) -> [UInt8] {
         do { return try File.read(path, limit: limit) } catch {
-            throw DaemonFailure(error.code == ENOENT ? .noInput : .configuration, "\(error.description) (\(purpose))")
+            throw DaemonFailure(
+                error.code == ENOENT ? .noInput : .configuration,
+                "\(error.description) (\(purpose)\(error.code == EFBIG ? ", at most \(limit) bytes" : ""))")
         }
     }
 

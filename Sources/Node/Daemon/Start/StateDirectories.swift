@@ -1,9 +1,31 @@
+internal import Basics
 internal import CorosyncConf
 internal import Linux
 internal import StateStorage
 
 extension NodeDirectory {
     var pacemakerCIB: PacemakerCIBDirectory { PacemakerCIBDirectory(path: shadows, store: cib) }
+
+    private var formatFiles: [FormatFile] {
+        [FormatFile(.stateDirectory, in: state), FormatFile(.runDirectory, in: run)]
+    }
+
+    /// Throws if a later release has used this node's directories. Call it before anything in them is changed.
+    func requireReadableFormats() throws(DaemonFailure) {
+        do throws(NewerFormat) {
+            for file in formatFiles { try file.requireReadable() }
+            try CIBFileStore(directory: cib).requireReadableFormat()
+        } catch {
+            throw DaemonFailure(.configuration, error.description)
+        }
+    }
+
+    /// A full disk must not keep the node out of the cluster, so a failure is only logged.
+    func stateFormats(log: Log) {
+        for file in formatFiles {
+            do { try file.update() } catch { log.warning(error.description) }
+        }
+    }
 
     func createDirectories() throws(DaemonFailure) {
         do {

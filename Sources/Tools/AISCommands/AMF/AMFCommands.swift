@@ -66,7 +66,7 @@ private func convert(_ arguments: Arguments, _ session: Session) throws(CommandF
         throw .usage("expected the name of an amf.conf file, or - for standard input")
     }
     let path = arguments.words[0]
-    let (text, source) = (String(decoding: try readFile(path), as: UTF8.self), path == "-" ? "standard input" : path)
+    let (text, source) = (try readTextFile(path, limit: 16 << 20), inputName(path))
     let conversion: AMFConversion
     do { conversion = try AMFConversion(text) } catch { throw CommandFailure(.dataError, "\(source), \(error)") }
     for warning in conversion.warnings { session.console.warning("\(source), \(warning)") }

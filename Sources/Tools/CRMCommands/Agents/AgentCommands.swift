@@ -84,6 +84,7 @@ private func showAgent(_ session: Session, _ arguments: Arguments) throws {
     }
     let agent = try findAgent(arguments.words, session)
     guard var metadata = session.agents.metadata(of: agent) else {
+        if let fault = session.agents.metadataFault(of: agent) { throw CommandFailure(.notInstalled, fault) }
         throw CommandFailure(
             .notInstalled, "agent \(agent) is not installed on this node, or returned no metadata",
             advice: suggestion(for: agent.type, among: session.agents.catalog.types(of: agent.standard)))

@@ -111,7 +111,7 @@ private func givenElement(_ arguments: Arguments) throws(CommandFailure) -> XMLE
         (bytes, source) = (Array(text.utf8), "--xml-text")
     } else {
         let path = arguments.value("xml-file") ?? arguments.word(0) ?? "-"
-        (bytes, source) = (try readFile(path), path == "-" ? "standard input" : path)
+        (bytes, source) = (try readFile(path), inputName(path))
     }
     do { return try XMLElement(parsing: bytes) } catch { throw CommandFailure(.dataError, "\(source): \(error)") }
 }

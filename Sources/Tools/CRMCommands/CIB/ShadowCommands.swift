@@ -1,5 +1,4 @@
 internal import APIClient
-internal import BZip2
 internal import CIB
 internal import CRMSyntax
 internal import CommandSession
@@ -63,9 +62,8 @@ let shadowCommands: [Command] = [
         // A saved scheduler input can be specified by number or by name.
         let inputs = fileExists(word) ? [] : savedInputs(in: NodeDirectory(root: session.root).schedulerInputs)
         let path = inputs.last { String($0.number) == word || $0.path.contains("/\(word).") }?.path ?? word
-        let bytes = try readFile(path)
-        let document = try CIBDocument(
-            parsing: isBZip2(bytes) ? decompressBZip2(bytes, limit: XMLLimits.documentSize) : bytes)
+        let document = try CIBDocument(parsing: readDecompressedFile(path))
+        if path == word { try CIBLimits.check(cib: document.root) }
         let file = path.split(separator: "/").last.map(String.init) ?? path
         let name = arguments.word(1) ?? (file.hasSuffix(".bz2") ? String(file.dropLast(4)) : file)
         try ShadowTransfer(session).create(name, of: document, replacing: true)

@@ -130,10 +130,6 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         if arguments.words.isEmpty { isSafe = false }
     }
     for warning in domainWarnings(losses, present.status) { session.console.warning(warning) }
-    if activity?.hasOlderMember == true {
-        session.console.warning(
-            "a member runs Lockstep 1.0.0 or older, so the nodes were not asked whether they have the software")
-    }
     for difference in FileDifference.all(in: activity?.findings ?? [:]) {
         session.console.warning(difference.warning(programName: session.programName))
     }

@@ -1,3 +1,4 @@
+internal import Basics
 internal import CRMSyntax
 internal import CommandSession
 internal import Glibc
@@ -39,7 +40,7 @@ func configurationGraph(_ configuration: XMLElement) -> String {
 }
 
 private func dotName(_ text: String) -> String {
-    "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
+    "\"" + text.escaping(["\\": "\\\\", "\"": "\\\"", "\n": "\\n"]) + "\""
 }
 
 /// Returns the DOT lines for a resource: a box for a primitive, or a frame around the members of a group.
@@ -47,8 +48,7 @@ private func resourceLines(_ resource: XMLElement, _ kind: String, _ indent: Str
     let id = resource.id ?? ""
     switch resource.name {
     case "primitive":
-        let label = dotName("\(kind)\(id)\n\(resource["type"] ?? resource["template"] ?? "")").replacing(
-            "\n", with: "\\n")
+        let label = dotName("\(kind)\(id)\n\(resource["type"] ?? resource["template"] ?? "")")
         return ["\(indent)\(dotName(id)) [label=\(label), style=\"rounded,filled\"];"]
     case "group":
         let members = resource.children("primitive")

@@ -255,7 +255,6 @@ private func addObject(_ words: [String], _ session: Session) throws(CommandFail
     for text in CompetingUnits(session).warnings(AgentReference(of: statement.element)?.competingUnits ?? []) {
         session.console.warning(text)
     }
-    let finished = statement
     if words.first == "ms" || words.first == "master" {
         let rest = words.dropFirst().joined(separator: " ")
         session.console.warning(
@@ -263,9 +262,7 @@ private func addObject(_ words: [String], _ session: Session) throws(CommandFail
     }
     // Adding a resource does not disturb running ones, and scripts add hundreds, so skip the simulation.
     let isHarmless = ["primitive", "rsc_template", "tag"].contains(words.first)
-    try session.editor.edit(consequences: isHarmless ? .none : .show) { draft throws(CommandFailure) in
-        try draft.add(finished)
-    }
+    try session.editor.add(statement, consequences: isHarmless ? .none : .show)
 }
 
 /// Throws if any of the resources is active in a live cluster, unless `--force` was given.
@@ -374,6 +371,7 @@ private func eraseConfiguration(_ session: Session, _ arguments: Arguments) thro
 /// - Throws: `.configuration` if there are errors.
 package func verify(_ session: Session, _ draft: ConfigurationDraft) throws {
     let document = try CIBDocument(draft.edited)
+    do { try CIBLimits.check(cib: document.root) } catch { throw CommandFailure(.configuration, error.message) }
     var errors = 0
     for problem in document.verify() {
         switch problem.severity {

@@ -1,3 +1,4 @@
+internal import Basics
 internal import CRMSyntax
 internal import CommandSession
 internal import Glibc
@@ -83,9 +84,7 @@ private struct ObjectText {
     ) {
         self.objects = objects
         if isXML {
-            var configuration = XMLElement("configuration")
-            for object in objects { configuration.withChild(object.section) { $0.children.append(object.element) } }
-            text = configuration.formatted()
+            text = configuration(of: objects).formatted()
         } else {
             let renderer = session.configurationText(of: draft.configuration, breaksLines: breaksLines)
             text = objects.map { renderer.render($0) + "\n" }.joined()
@@ -100,11 +99,12 @@ private struct ObjectText {
                 .dataError, "\(source) is empty; nothing was changed",
                 advice: "To delete everything, run: \(session.programName) configure erase")
         }
+        let content = try decodeConfiguration(edited, from: source)
         try session.editor.edit(consequences: .confirm) { draft throws(CommandFailure) in
             draft.replaysSavedState = true
             // Loading merges options into their sets, so clear the sets first to remove deleted options.
             for object in objects where isSetOfOptions(object) { draft.clear(object) }
-            let kept = try draft.load(edited, from: source, session)
+            let kept = try draft.load(content, from: source, session)
             for object in objects where !kept.contains(object.name) {
                 // Nodes reflect cluster membership, so omitting one does not delete it.
                 guard object.section != "nodes", draft.object(object.name) != nil else { continue }

@@ -12,26 +12,24 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
     guard words.count == 2, ["update", "replace", "push"].contains(words[0]) else {
         throw CommandFailure.usage("configure load: expected [xml] {update|replace|push} FILE")
     }
-    let bytes = try readFile(words[1])
-    let source = words[1] == "-" ? "standard input" : words[1]
+    let source = inputName(words[1])
+    let content = try decodeConfiguration(try readFile(words[1]), from: source)
     // A CIB file belongs to no cluster, so it may get any nodes.
     let owned: ClusterOwnedSettings? = if case .file = session.place { nil } else { ClusterOwnedSettings(session) }
     try session.editor.edit(consequences: .confirm) { draft throws(CommandFailure) in
         let original = draft.base.configuration
         if words[0] == "replace" { draft.erase() }
         let present = orderedObjects(of: draft.configuration).filter { $0.section != "nodes" }
-        let named = try draft.load(bytes, from: source, session)
+        let named = try draft.load(content, from: source, session)
         // A pipe from a command that has failed looks like this.
-        guard words[0] == "update" || !named.isEmpty || isXML(bytes) || session.options.forces else {
+        guard words[0] == "update" || !named.isEmpty || content.isXML || session.options.forces else {
             throw CommandFailure(
                 .dataError, "\(source) contains no statements, so everything would be deleted",
                 advice: "If that is intended, use --force.")
         }
         if words[0] == "replace" { draft.restoreOrder() }
-        for object in present
-        where words[0] == "push" && !named.contains(object.name) && !named.contains(object.element.name) {
-            // The object may already have been deleted as a dependent of another one.
-            if draft.object(object.name) != nil { _ = try draft.delete(object.name) }
+        if words[0] == "push" {
+            try draft.delete(all: present.filter { !named.contains($0.name) && !named.contains($0.element.name) })
         }
         if let owned {
             let skipped = owned.preserve(in: &draft, keepsName: words[0] != "update")
@@ -45,11 +43,14 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
             owned?.preserveReplicationState(in: &draft)
             draft.notes += changedModes(in: draft).map { "\(source) \($0)" }
         }
-        let choosesIDs = bytes.contains(UInt8(ascii: "$")) || bytes.contains(Array("id=".utf8))
-        if !isXML(bytes), isEquivalent(draft.configuration, to: original, comparesIDs: choosesIDs) {
-            draft.configuration = original
-        }
+        guard case .text(let text) = content else { return }
+        let choosesIDs = text.utf8.contains(UInt8(ascii: "$")) || text.utf8.contains("id=".utf8)
+        if isEquivalent(draft.configuration, to: original, comparesIDs: choosesIDs) { draft.configuration = original }
     }
+}
+
+func decodeConfiguration(_ bytes: [UInt8], from source: String) throws(CommandFailure) -> TextOrXML {
+    do { return try TextOrXML(bytes) } catch { throw CommandFailure(error, in: source) }
 }
 
 /// Returns whether two configurations differ only in what the shell's syntax does not show, such as the order of XML
@@ -92,12 +93,13 @@ extension ConfigurationDraft {
     /// - Returns: The IDs in the file, and the element names of objects that have no ID.
     @discardableResult
     mutating func load(
-        _ bytes: [UInt8], from source: String, _ session: Session
+        _ content: TextOrXML, from source: String, _ session: Session
     ) throws(CommandFailure) -> Set<String> {
         let named =
-            isXML(bytes)
-            ? try loadXML(bytes, from: source)
-            : try loadLines(String(decoding: bytes, as: UTF8.self), from: source, session)
+            switch content {
+            case .xml(let bytes): try loadXML(bytes, from: source)
+            case .text(let text): try loadLines(text, from: source, session)
+            }
         MissingSecret.warn(in: self, session)
         return named
     }
@@ -115,7 +117,8 @@ extension ConfigurationDraft {
             try naming(line) { () throws(CommandFailure) in throw failure }
         }
         let statements = file.statements
-        var index = ObjectIndex(self)
+        var index = ObjectIndex(self, expecting: statements)
+        defer { closeGaps() }
         for loaded in LoadedStatement.inOrder(statements) {
             try naming(loaded.line) { () throws(CommandFailure) in try add(loaded.statement, .replace, using: &index) }
         }
@@ -124,7 +127,10 @@ extension ConfigurationDraft {
 
     private mutating func loadXML(_ bytes: [UInt8], from source: String) throws(CommandFailure) -> Set<String> {
         let root: XMLElement
-        do { root = try XMLElement(parsing: bytes) } catch { throw CommandFailure(.dataError, "\(source): \(error)") }
+        do {
+            root = try XMLElement(parsing: bytes)
+            try CIBLimits.checkSize(of: root, madeFrom: base.root)
+        } catch { throw CommandFailure(.dataError, "\(source): \(error)") }
         var given = root
         if root.name == "cib", !isLegacySchema(base.root), isLegacySchema(root) {
             // Convert first, because settings may have a different meaning in an older schema.
@@ -163,19 +169,45 @@ private func mergeSection(_ section: XMLElement, into configuration: inout XMLEl
         configuration.withChild(section.name) { $0.children = section.children }
         return
     }
-    for child in section.children {
-        configuration.withChild(section.name) { present in
-            if isResource(child) {
-                // The file may put a resource in a different group than its current one.
-                child.forEachDescendant { inner in
-                    if isResource(inner), inner.id != child.id { _ = present.removeResource(inner.id ?? "") }
-                }
-                if present.editResource(child.id ?? "", { $0 = child }) { return }
-            } else if let index = present.childIndex(child.name, id: child.id) {
-                present.children[index] = child
-                return
+    guard !section.children.isEmpty else { return }
+    configuration.withChild(section.name) { present in
+        var positions = present.positionsOfObjects
+        for child in section.children {
+            let position = child.id.flatMap { positions[$0] }
+            let former = position.map { present.children[$0] }
+            // The section is searched only if the file moves a resource, so that the time is proportional to its size.
+            guard child.id != nil, former == nil || former?.name == child.name && former?.id == child.id,
+                child.objectIDs.allSatisfy({ positions[$0] == nil || positions[$0] == position })
+            else {
+                present.mergeBySearching(child)
+                positions = present.positionsOfObjects
+                continue
             }
-            present.children.append(child)
+            if let position { present.children[position] = child } else { present.children.append(child) }
+            for id in child.objectIDs { positions[id] = position ?? present.children.count - 1 }
         }
+    }
+}
+
+extension XMLElement {
+    /// The IDs of this object and of the resources in it.
+    fileprivate var objectIDs: [String] { [id].compactMap { $0 } + children.filter(isResource).flatMap(\.objectIDs) }
+
+    /// For each object in this section, the position of the child that is or contains it.
+    fileprivate var positionsOfObjects: [String: Int] {
+        let pairs = children.enumerated().flatMap { position, child in child.objectIDs.map { ($0, position) } }
+        return Dictionary(pairs, uniquingKeysWith: { first, _ in first })
+    }
+
+    fileprivate mutating func mergeBySearching(_ child: XMLElement) {
+        if isResource(child) {
+            // The file may put a resource in a different group than its current one.
+            for id in child.objectIDs where id != child.id { _ = removeResource(id) }
+            if editResource(child.id ?? "", { $0 = child }) { return }
+        } else if let index = childIndex(child.name, id: child.id) {
+            children[index] = child
+            return
+        }
+        children.append(child)
     }
 }

@@ -18,22 +18,24 @@ func showConfiguration(_ session: Session, _ arguments: Arguments) throws {
     let objects = try select(words, in: draft)
     if isXML {
         var document = draft.edited.withoutStatus
-        if !words.isEmpty { document.withChild("configuration") { $0 = configuration(of: objects) } }
+        if !words.isEmpty {
+            document.withChild("configuration") { $0 = configuration(of: objects, sections: requiredSections) }
+        }
         return session.console.write("<?xml version=\"1.0\" ?>\n" + document.formatted())
     }
     let text = session.configurationText(
         of: draft.configuration, style: session.console.usesColor ? .colored : .plain)
     let console = session.console
-    for object in objects {
-        let lines = text.render(object)
-        console.print(console.isTerminal ? continued(lines, to: console.width) : lines)
-    }
+    for object in objects { console.print(text.render(object, width: console.isTerminal ? console.width : nil)) }
 }
 
+private let requiredSections = ["crm_config", "nodes", "resources", "constraints"]
+
 /// Returns a `configuration` element with only these objects, in the form that `load xml update` accepts.
-private func configuration(of objects: [ConfigurationObject]) -> XMLElement {
-    var configuration = XMLElement(
-        "configuration", children: ["crm_config", "nodes", "resources", "constraints"].map { XMLElement($0) })
+///
+/// - Parameter sections: Those to include even if they are empty.
+func configuration(of objects: [ConfigurationObject], sections: [String] = []) -> XMLElement {
+    var configuration = XMLElement("configuration", children: sections.map { XMLElement($0) })
     var members: Set<String?> = []
     for object in objects where isResource(object.element) {
         object.element.forEachDescendant { if isResource($0), $0.id != object.id { members.insert($0.id) } }

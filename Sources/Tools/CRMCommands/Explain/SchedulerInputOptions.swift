@@ -1,5 +1,4 @@
 internal import APIClient
-internal import BZip2
 internal import Basics
 internal import CIB
 internal import CRMSyntax
@@ -30,6 +29,7 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
     var document: XMLElement
     if let path = arguments.value("xml-file") {
         document = try readXMLFile(path)
+        do { try CIBLimits.check(cib: document) } catch { throw CommandFailure(.dataError, "\(path): \(error)") }
     } else if let text = arguments.value("transition") {
         document = try readXMLFile(try pathOfTransition(text, session))
     } else if let text = arguments.value("at") {
@@ -37,6 +37,9 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
     } else {
         if arguments.has("live") { session.options.place = .cluster }
         document = try session.editor.draft().edited
+        if session.place != .cluster {
+            do { try CIBLimits.checkSize(of: document) } catch { throw CommandFailure(error) }
+        }
     }
     guard document.name == "cib" else {
         throw CommandFailure(.dataError, "the root element is \"\(document.name)\", expected \"cib\"")
@@ -64,9 +67,9 @@ func selectsLiveCluster(_ session: Session, _ arguments: Arguments) -> Bool {
 
 /// Reads a CIB file, which may be compressed with bzip2.
 func readXMLFile(_ path: String) throws -> XMLElement {
-    let bytes = try readFile(path)
+    let bytes = try readDecompressedFile(path)
     do {
-        return try XMLElement(parsing: isBZip2(bytes) ? decompressBZip2(bytes, limit: XMLLimits.documentSize) : bytes)
+        return try XMLElement(parsing: bytes)
     } catch {
         throw CommandFailure(.dataError, "\(path): \(error)")
     }

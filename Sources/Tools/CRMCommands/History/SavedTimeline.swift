@@ -12,7 +12,9 @@ struct SavedTimeline {
     ///
     /// - Throws: `.noInput` if the file does not exist or the user may not read it.
     init(root: String?) throws(CommandFailure) {
-        let path = NodeDirectory(root: root).timeline
+        let directory = NodeDirectory(root: root)
+        try directory.requireReadableState()
+        let path = directory.timeline
         guard fileExists(path) else {
             throw CommandFailure(
                 .noInput, "\(path): the event history does not exist, or you do not have permission to read it",

@@ -31,7 +31,7 @@ package struct NetworkOverview {
         guard let condition = activity.network else {
             throw CommandFailure(
                 .unavailable,
-                "\(activity.node) has no link matrix. It needs a daemon newer than 1.0.0 with the built-in knet transport, "
+                "\(activity.node) has no link matrix. It needs the built-in knet transport, "
                     + "which is not used with udp, udpu, compression, SCTP or \"messaging: corosync\"",
                 advice: "To see the links of this node, run: \(programName) corosync status")
         }

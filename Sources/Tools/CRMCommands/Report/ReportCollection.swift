@@ -131,7 +131,7 @@ final class ReportCollection {
             }
             let end = redaction.text(String(decoding: bytes, as: UTF8.self))
             write(String(path.split(separator: "/").last ?? "log"), end)
-            for line in end.split(separator: "\n") where belongsInAnalysis(line) {
+            for line in end.textLines() where belongsInAnalysis(line) {
                 analysis += line + "\n"
             }
         }

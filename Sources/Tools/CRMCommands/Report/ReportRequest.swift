@@ -126,7 +126,8 @@ struct ReportRequest {
         }
         try PinnedPath.withEntry(absolutePath(destination + suffix)) {
             try File.replace(
-                $0, with: try File.read(directory + suffix), permissions: .exactly(0o600), via: .perProcess)
+                $0, with: try File.read(directory + suffix, limit: .max), permissions: .exactly(0o600), via: .perProcess
+            )
         }
         return destination + suffix
     }

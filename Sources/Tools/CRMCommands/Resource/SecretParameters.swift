@@ -1,5 +1,6 @@
 internal import APIMessages
 internal import Agents
+internal import Basics
 internal import CRMSyntax
 package import CommandSession
 internal import CorosyncConf
@@ -17,7 +18,7 @@ package func runSecretCommand(_ words: [String], usesCIB: Bool = true, _ session
     if verb != "get", verb != "check" { try session.options.refuseConfirmWithin(of: "changes to secrets") }
     let parameter = SecretParameter(session: session, resource: words[1], name: words[2], usesCIB: usesCIB)
     switch verb {
-    case "set": try parameter.set(words.count == 4 ? words[3] : session.console.readSecret(prompt: "Secret: ") ?? "")
+    case "set": try parameter.set(words.count == 4 ? words[3] : readValue(session))
     case "get": session.console.print(try parameter.storedValue())
     case "check": _ = try parameter.storedValue()
     case "stash": try parameter.stash()
@@ -25,6 +26,20 @@ package func runSecretCommand(_ words: [String], usesCIB: Bool = true, _ session
     case "delete": try parameter.delete()
     default: throw CommandFailure.usage("unknown secret command \"\(verb)\"")
     }
+}
+
+private func readValue(_ session: Session) throws(CommandFailure) -> String {
+    let value = try session.console.readSecret(prompt: "Secret: ") ?? ""
+    // In a script, the next line is a command.
+    guard !session.isShell, !session.console.readsTerminal else { return value }
+    while let line = try session.console.readLine() {
+        guard line.isEmpty else {
+            throw .usage(
+                "standard input has more than one line",
+                advice: "Nothing was changed. Give a secret of several lines as the argument VALUE.")
+        }
+    }
+    return value
 }
 
 private struct SecretParameter {
@@ -56,6 +71,12 @@ private struct SecretParameter {
         return try localValue()
     }
 
+    /// Whether the CIB, if it is available, has the resource as a fence device.
+    private var isOfFenceDevice: Bool {
+        guard let draft = try? session.editor.draft(), let primitive = draft.resource(resource) else { return false }
+        return draft.agent(of: primitive)?.standard == .stonith
+    }
+
     private var notSecret: CommandFailure {
         CommandFailure(.configuration, "parameter \(name) of \(resource) is not set as a secret")
     }
@@ -80,14 +101,8 @@ private struct SecretParameter {
                 .configuration, "parameter \(name) of \(resource) already has a different plain-text value in the CIB",
                 advice: "Convert it to a secret before setting a new value. Run: \(program) \(words) \(name)")
         }
-        guard !value.isEmpty else { throw .usage("a secret cannot be empty") }
-        if usesCIB, try session.connection().activity()?.hasOlderMember == true,
-            !remoteNodeNames(in: [try session.connection().root()]).isEmpty
-        {
-            throw CommandFailure(
-                .unavailable, "a member runs Lockstep 1.0.0, which does not pass secrets on to remote nodes",
-                advice: "To upgrade all nodes, run: \(session.programName) cluster upgrade")
-        }
+        try requireStorableSecret(
+            value, named: "the secret", isForFenceDevice: value.hasLineEnd && isOfFenceDevice, session)
         try session.connection().perform(.setSecret(resource: resource, parameter: name, value: value))
         try configure(Secret.placeholder)
     }

@@ -61,18 +61,8 @@ package struct StatusWarnings {
         lines += applicationWarnings(catalog, activity, programName: programName)
         lines += certificateWarnings(activity, session)
         lines += alertWarnings(present, activity, programName: programName)
-        if activity.hasOlderMember, present.status.instances.contains(where: { $0.meta["health-check"] != nil }) {
-            lines.append(
-                "Health checks do not run on nodes with Lockstep 1.0.0 or older. To upgrade them, run: \(programName) cluster upgrade"
-            )
-        }
         if !FailureDomains.spreadResources(in: present.status).isEmpty {
             lines += present.failureDomains.warnings(programName: programName)
-            if activity.hasOlderMember {
-                lines.append(
-                    "Lockstep 1.0.0 ignores spread-over while it is the DC. To upgrade all nodes, run: \(programName) cluster upgrade"
-                )
-            }
         }
         lines += defectWarnings(activity)
         lines += PendingRollbacks(root: session.root).reminders(programName: programName)
@@ -110,7 +100,7 @@ package struct StatusWarnings {
             let reason = failure.exitReason.flatMap { $0.isEmpty ? nil : " (\($0))" } ?? ""
             let id = baseName(failure.name.resource)
             let output = activity?.findings(.output).first { $0.node == failure.node && $0.subject == id }?.detail
-            let lines = output?.split(separator: "\n").map { "\n      > \($0)" } ?? []
+            let lines = output?.textLines().map { "\n      > \($0)" } ?? []
             let step = isRecovered ? "It is running there again. To clear the failure" : "After fixing the cause"
             return
                 "The \(failure.name.task) of \(failure.name.resource) failed on \(failure.node)\(reason). \(step), run: "
@@ -366,9 +356,6 @@ package struct StatusWarnings {
 }
 
 extension NodeStatus {
-    /// Whether a member runs Lockstep 1.0.0 or older.
-    var hasOlderMember: Bool { protocolVersion.map { $0 < 4 } ?? false }
-
     /// Describes the clock differences, with one phrase for each node whose clock differs from that of the queried
     /// node. If the queried node differs from all others by the same amount, a single phrase says so.
     fileprivate var clockDifferencePhrases: [String] {

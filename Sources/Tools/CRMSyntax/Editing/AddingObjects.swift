@@ -19,21 +19,22 @@ extension ConfigurationDraft {
         throws(CommandFailure)
     {
         var index = ObjectIndex(self)
+        defer { closeGaps() }
         try add(statement, collision, using: &index)
     }
 
     /// Adds one of many statements. `index` must describe this draft, and still does afterwards, unless this throws.
+    /// Call `closeGaps` after the last one.
     package mutating func add(
         _ statement: ConfigurationStatement, _ collision: ExistingObjectPolicy, using index: inout ObjectIndex
     ) throws(CommandFailure) {
+        notes += statement.warnings
         switch statement.kind {
-        case .object(let section): return try addObject(statement, to: section, collision, &index)
+        case .object(let section): try addObject(statement, to: section, collision, &index)
         case .operation(let resource):
             _ = try require(resource, index)
-            return index.edit(resource, in: .resources, of: &configuration) {
-                $0.withChild("operations") { $0.children.append(statement.element) }
-            }
-        case .options(let section): try mergeOptions(statement.element, into: section)
+            index.append(operation: statement.element, to: resource, of: &configuration)
+        case .options(let section): try mergeOptions(statement.element, into: section, &index)
         case .fencingTopology:
             guard collision == .replace || configuration.child("fencing-topology")?.children.isEmpty ?? true else {
                 throw CommandFailure(
@@ -42,9 +43,8 @@ extension ConfigurationDraft {
                         "Change it with \"configure edit fencing_topology\", or remove it with \"configure delete fencing_topology\"."
                 )
             }
-            setTopology(statement.element)
+            try setTopology(statement.element, &index.identifiers)
         }
-        index = ObjectIndex(self)
     }
 
     private mutating func addObject(
@@ -52,7 +52,7 @@ extension ConfigurationDraft {
         _ index: inout ObjectIndex
     ) throws(CommandFailure) {
         var element = section == .accessRules ? try adapted(statement.element) : statement.element
-        let id = try requireID(&element)
+        let id = try requireID(&element, &index)
         let name = element.objectName ?? id
         let old = index.find(name, in: section, of: configuration)?.element
         if old == nil || collision == .refuse {
@@ -60,10 +60,10 @@ extension ConfigurationDraft {
             let isTaken = old != nil || element.uniqueID.map(index.identifiers.isUsed) == true
             guard element.name == "node" || !isTaken else {
                 throw CommandFailure(
-                    .exists, "an object with the ID \"\(id)\" already exists",
-                    advice: "Choose another ID, or change the object with: configure edit \(id)"
+                    .exists, "an object with the ID \"\(excerpt(id))\" already exists",
+                    advice: "Choose another ID, or change the object with: configure edit \(excerpt(id))"
                 ).inCrmsh(
-                    "Cannot create \(element.name) with ID '\(id)': Found existing \(old?.name ?? "object") with same ID."
+                    "Cannot create \(element.name) with ID '\(excerpt(id))': Found existing \(old?.name ?? "object") with same ID."
                 )
             }
         }
@@ -71,23 +71,31 @@ extension ConfigurationDraft {
         if !isLegacySchema(base.root) { convertOperationRequires(of: &element) }
         if let old, element.name == "node", collision == .refuse {
             merge(element, intoNode: old)
-            return index = ObjectIndex(self)
+            return index.update(self)
         }
         // `load replace` has already erased the old object, so look it up in the base configuration.
         if let former = old ?? (collision == .replace ? index.original(name, in: section) : nil) {
+            element.comments = []
             element.adoptIdentifiers(from: former)
+        }
+        // crmsh shows the members of a container both inside its XML and as statements of their own.
+        for id in statement.embeddedResources where collision == .replace {
+            if let taken = index.take(resource: id, from: &configuration) { index.identifiers.release(taken.element) }
         }
         let place = try moveMembers(statement.members, into: &element, replacing: old, &index)
         let members = element.children.filter(isResource).compactMap(\.id)
         if element.commentLines != statement.element.commentLines { element.comments = statement.element.comments }
         guard let old else {
-            index.insert(element, at: place, in: section, of: &configuration)
+            index.insert(element, inGap: place, in: section, of: &configuration)
             guard members.contains(where: index.constrained.contains) else { return }
-            for member in members { _ = redirectConstraints(on: member, to: id) }
-            return index = ObjectIndex(self)
+            for member in members where index.constrained.contains(member) {
+                _ = redirectConstraints(on: member, to: id)
+            }
+            return index.update(self)
         }
         // The members that a group or clone loses move to the top level.
-        for member in old.children.filter(isResource).compactMap(\.id) where !members.contains(member) {
+        let staying = Set(members)
+        for member in old.children.filter(isResource).compactMap(\.id) where !staying.contains(member) {
             guard let taken = index.take(resource: member, from: &configuration) else { continue }
             index.insert(taken.element, in: .resources, of: &configuration)
         }
@@ -122,7 +130,8 @@ extension ConfigurationDraft {
                 $0.name == set.name && $0["id-ref"] == nil && $0.child("rule") == nil
             }
             if let index, set.child("rule") == nil, set["id-ref"] == nil {
-                for pair in set.children { mergePart(pair, into: &node.children[index], &identifiers) }
+                var values = SetIndex(node.children[index])
+                values.merge(set, into: &node.children[index], &identifiers)
             } else {
                 node.children.append(set)
             }
@@ -161,9 +170,9 @@ extension ConfigurationDraft {
     }
 
     /// Returns the element's ID. A node gets the ID that the cluster has recorded for its name.
-    private func requireID(_ element: inout XMLElement) throws(CommandFailure) -> String {
-        if element.name == "node", let name = element["uname"], let present = try? requireNode(name) {
-            element["id"] = present.id
+    private func requireID(_ element: inout XMLElement, _ index: inout ObjectIndex) throws(CommandFailure) -> String {
+        if element.name == "node", let name = element["uname"], let id = index.nodeID(of: name, in: self) {
+            element["id"] = id
         }
         guard let id = element.id else { throw CommandFailure(.dataError, "<\(element.name)> has no id") }
         return id
@@ -185,8 +194,7 @@ extension ConfigurationDraft {
     ) throws(CommandFailure) -> Int? {
         var place: Int?
         for id in members {
-            let (member, holder) = try require(id, index)
-            try requireAllowedMember(member, of: holder, in: element, replacing: old)
+            try requireAllowedMember(id, in: element, replacing: old, index)
             guard let taken = index.take(resource: id, from: &configuration) else { continue }
             if let position = taken.position { place = min(place ?? position, position) }
             element.children.append(taken.element)
@@ -195,21 +203,22 @@ extension ConfigurationDraft {
     }
 
     private func requireAllowedMember(
-        _ member: XMLElement, of holder: XMLElement?, in element: XMLElement, replacing old: XMLElement?
+        _ id: String, in element: XMLElement, replacing old: XMLElement?, _ index: ObjectIndex
     ) throws(CommandFailure) {
-        let id = member.id ?? ""
+        let (member, holder) = try require(id, index)
+        let subject = { "\(element.name) \(excerpt(element.id ?? "")): \"\(excerpt(id))\"" }
         let isAllowed =
             member.name == "primitive" || (member.name == "group" && ["clone", "master"].contains(element.name))
         guard isAllowed else {
             let expected = ["clone", "master"].contains(element.name) ? "a primitive or a group" : "a primitive"
             throw CommandFailure(
                 .configuration,
-                "\(element.name) \(element.id ?? ""): \"\(id)\" is a \(member.name), expected \(expected)")
+                "\(subject()) is a \(member.name), expected \(expected)")
         }
         if let holder, holder.id != old?.id {
             throw CommandFailure(
                 .configuration,
-                "\(element.name) \(element.id ?? ""): \"\(id)\" is already in \(holder.name) \"\(holder.id ?? "")\"")
+                "\(subject()) is already in \(holder.name) \"\(excerpt(holder.id ?? ""))\"")
         }
     }
 
@@ -224,20 +233,19 @@ extension ConfigurationDraft {
         return found
     }
 
-    private mutating func setTopology(_ topology: XMLElement) {
-        // Levels without a target apply to every node.
-        let isForAll = topology.children.first?["target"] == "@@"
-        var levels = isForAll ? [] : topology.children
-        for name in isForAll ? nodeNames : [] {
-            for var level in topology.children {
-                level["target"] = name
-                levels.append(level)
-            }
+    private mutating func setTopology(_ topology: XMLElement, _ identifiers: inout IDGenerator) throws(CommandFailure) {
+        let nodes = topology.hasLevelsForAllNodes ? nodeNames : []
+        guard nodes.count * topology.children.count <= SyntaxLimits.fencingLevels else {
+            throw CommandFailure(
+                .dataError, "the nodes get more fencing levels than the limit of \(SyntaxLimits.fencingLevels)")
         }
-        configuration.withChild("fencing-topology") { $0.children = [] }
-        var identifiers = IDGenerator(configuration)
-        for index in levels.indices { identifiers.fill(&levels[index], prefix: "fencing") }
-        let finished = levels
-        configuration.withChild("fencing-topology") { $0.children = finished }
+        var new = XMLElement(topology.name, children: topology.fencingLevels(forNodes: nodes))
+        // `load replace` has already erased the old levels.
+        if let former = configuration.child(new.name) ?? base.configuration.child(new.name) {
+            new.adoptIdentifiers(from: former)
+        }
+        if let old = configuration.child(new.name) { identifiers.release(old) }
+        identifiers.fill(&new, prefix: "fencing")
+        configuration.withChild(new.name) { $0.children = new.children }
     }
 }

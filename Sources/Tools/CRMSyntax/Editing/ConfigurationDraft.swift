@@ -79,9 +79,9 @@ extension ConfigurationDraft {
     package func requireResource(_ id: String) throws(CommandFailure) -> XMLElement {
         if let resource = resource(id) { return resource }
         throw CommandFailure.noSuchObject(
-            "resource \"\(id)\" does not exist", advice: suggestion(for: id, among: resourceIDs)
+            "resource \"\(excerpt(id))\" does not exist", advice: suggestion(for: id, among: resourceIDs)
         )
-        .inCrmsh("Resource '\(id)' not found")
+        .inCrmsh("Resource '\(excerpt(id))' not found")
     }
 
     /// Returns a resource that must be of a particular kind, such as `primitive` or `group`.

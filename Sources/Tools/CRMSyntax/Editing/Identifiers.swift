@@ -5,6 +5,10 @@ package import XMLTree
 /// If an ID is in use, the first free suffix of `-0`, `-1`, … is appended.
 package struct IDGenerator {
     private var used: Set<String> = []
+    /// IDs that later statements give explicitly.
+    var reserved: Set<String> = []
+    /// For each stem, a number below which no suffix is free.
+    private var firstFree: [String: Int] = [:]
 
     /// Creates a generator that avoids the IDs already used in `configuration`.
     package init(_ configuration: XMLElement) {
@@ -17,7 +21,12 @@ package struct IDGenerator {
 
     /// Makes the IDs in a subtree available again.
     mutating func release(_ element: XMLElement) {
-        element.forEachDescendant { if let id = $0.uniqueID { used.remove(id) } }
+        element.forEachDescendant { part in
+            guard let id = part.uniqueID, used.remove(id) != nil, let dash = id.utf8.lastIndex(of: UInt8(ascii: "-")),
+                let number = Int(id[id.utf8.index(after: dash)...]), let first = firstFree[String(id[..<dash])]
+            else { return }
+            firstFree[String(id[..<dash])] = min(first, number)
+        }
     }
 
     /// Assigns an ID to every element in the subtree that needs one.
@@ -35,7 +44,10 @@ package struct IDGenerator {
         if isReference(element) || element["id-ref"] != nil { return }
         // Operation IDs derive from the resource ID, so the `operations` element itself gets no ID.
         if element.id == nil, partsWithIDs.contains(element.name) {
-            element.attributes.insert(.init("id", free(name(of: element, prefix))), at: 0)
+            let wanted = name(of: element, prefix)
+            let id =
+                element.name == "recipient" ? numbered(wanted, from: 1) : isFree(wanted) ? wanted : numbered(wanted)
+            element.attributes.insert(.init("id", id), at: 0)
         }
         if let id = element.uniqueID { used.insert(id) }
         // IDs inside a node derive from the node name.
@@ -44,8 +56,10 @@ package struct IDGenerator {
     }
 
     private func name(of element: XMLElement, _ prefix: String) -> String {
-        // An XML ID cannot begin with a digit, but node IDs do.
-        let prefix = prefix.utf8.first.map { (0x30...0x39).contains($0) } == true ? "num-" + prefix : prefix
+        // Every part repeats the prefix, so a huge one would multiply.
+        var prefix = identifierText(prefix.utf8.count > 255 ? String(prefix.unicodeScalars.prefix(255)) : prefix)
+        // An XML ID must begin with a letter, but node IDs and names need not.
+        if !prefix.isEmpty, !isIdentifier(prefix) { prefix = "num-" + prefix }
         let name = element["name"] ?? ""
         switch element.name {
         case "nvpair": return prefix + "-" + identifierText(name)
@@ -56,19 +70,18 @@ package struct IDGenerator {
         case "date_expression": return prefix + "-expression"
         case "fencing-level": return "fencing"
         case "read", "write", "deny": return prefix + "-" + element.name
-        case "recipient":
-            var number = 1
-            while used.contains("\(prefix)-recipient-\(number)") { number += 1 }
-            return "\(prefix)-recipient-\(number)"
+        case "recipient": return prefix + "-recipient"
         default: return prefix
         }
     }
 
-    private func free(_ wanted: String) -> String {
-        guard used.contains(wanted) else { return wanted }
-        var number = 0
-        while used.contains("\(wanted)-\(number)") { number += 1 }
-        return "\(wanted)-\(number)"
+    private func isFree(_ id: String) -> Bool { !used.contains(id) && !reserved.contains(id) }
+
+    private mutating func numbered(_ stem: String, from lowest: Int = 0) -> String {
+        var number = max(lowest, firstFree[stem] ?? 0)
+        while !isFree("\(stem)-\(number)") { number += 1 }
+        firstFree[stem] = number
+        return "\(stem)-\(number)"
     }
 }
 
@@ -87,12 +100,10 @@ func isReference(_ element: XMLElement) -> Bool {
 /// Makes text valid in an ID as Pacemaker and crmsh do: `#` and `:` become `.`, and other invalid characters become
 /// `_`.
 private func identifierText(_ text: String) -> String {
+    if text.unicodeScalars.allSatisfy(\.isPlain) { return text }
     var result = ""
     for scalar in text.unicodeScalars {
-        let fits =
-            scalar.properties.isAlphabetic || scalar.properties.numericType != nil
-            || "_-.".unicodeScalars.contains(scalar)
-        result.unicodeScalars.append(fits ? scalar : scalar == "#" || scalar == ":" ? "." : "_")
+        result.unicodeScalars.append(scalar.isPlain ? scalar : scalar == "#" || scalar == ":" ? "." : "_")
     }
     return result
 }
@@ -104,40 +115,39 @@ extension XMLElement {
     /// Copies IDs and comments from the matching children of this object's previous version, so that an edit does not
     /// rename unchanged elements.
     mutating func adoptIdentifiers(from old: XMLElement) {
-        if self.id == nil, let id = old.id { attributes.insert(.init("id", id), at: 0) }
-        var taken: Set<Int> = []
-        for index in children.indices where !isReference(children[index]) && children[index].id == nil {
-            let match = old.children.indices.first {
-                !taken.contains($0) && samePart(children[index], old.children[$0])
-            }
-            guard let match else { continue }
-            taken.insert(match)
-            children[index].commentsBefore = old.children[match].commentsBefore
-            if children[index].name == "operations", old.children[match].id == nil {
-                children[index].adoptParts(from: old.children[match])
+        if self.id == nil, self["id-ref"] == nil, let id = old.id { attributes.insert(.init("id", id), at: 0) }
+        let stated = Set(children.compactMap(\.id))
+        var byID: [String: Int] = [:]
+        // The last in each list is the first among the children.
+        var byKey: [[String?]: [Int]] = [:]
+        for (index, part) in old.children.enumerated().reversed() where !isReference(part) && !isResource(part) {
+            if let id = part.id, stated.contains(id) {
+                byID[id] = index
             } else {
-                children[index].adoptIdentifiers(from: old.children[match])
+                byKey[part.matchingKey, default: []].append(index)
             }
         }
-        commentsAtEnd = old.commentsAtEnd
+        for index in children.indices {
+            let match =
+                if let id = children[index].id { byID[id] } else { byKey[children[index].matchingKey]?.popLast() }
+            guard let match else { continue }
+            if children[index].commentsBefore.isEmpty {
+                children[index].commentsBefore = old.children[match].commentsBefore
+            }
+            children[index].adoptIdentifiers(from: old.children[match])
+        }
+        if commentsAtEnd.isEmpty { commentsAtEnd = old.commentsAtEnd }
     }
 
-    private mutating func adoptParts(from old: XMLElement) {
-        var shell = self
-        shell["id"] = "-"
-        shell.adoptIdentifiers(from: old)
-        children = shell.children
-    }
-}
-
-private func samePart(_ new: XMLElement, _ old: XMLElement) -> Bool {
-    guard new.name == old.name else { return false }
-    switch new.name {
-    case "nvpair", "attribute": return new["name"] == old["name"]
-    case "recipient": return new["value"] == old["value"]
-    case "op": return new["name"] == old["name"] && new["interval"] == old["interval"] && new["role"] == old["role"]
-    case "acl_permission", "read", "write", "deny", "port-mapping", "storage-mapping":
-        return Set(new.attributes) == Set(old.attributes.filter { $0.name != "id" })
-    default: return true
+    /// What an element has in common with its previous version.
+    private var matchingKey: [String?] {
+        switch name {
+        case "nvpair", "attribute": [name, self["name"]]
+        case "recipient": [name, self["value"]]
+        case "op": [name, self["name"], self["interval"], self["role"]]
+        case "acl_permission", "read", "write", "deny", "port-mapping", "storage-mapping", "fencing-level":
+            [name] + attributes.filter { $0.name != "id" }.map { $0.name + "=" + $0.value }.sorted()
+        default: [name, self["id-ref"]]
+        }
     }
 }

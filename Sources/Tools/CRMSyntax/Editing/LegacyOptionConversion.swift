@@ -7,7 +7,9 @@ extension ConfigurationDraft {
     /// to the resource or operation defaults, or dropped, and the user is told which.
     ///
     /// Nothing is converted if the CIB uses a schema older than pacemaker-3.
-    mutating func convertLegacyOptions(outOf set: XMLElement) throws(CommandFailure) -> XMLElement {
+    mutating func convertLegacyOptions(outOf set: XMLElement, _ index: inout ObjectIndex) throws(CommandFailure)
+        -> XMLElement
+    {
         if isLegacySchema(base.root) { return set }
         var present = set
         present.children = []
@@ -23,7 +25,7 @@ extension ConfigurationDraft {
                 notes.append("the legacy option \(name) was converted to \(new) in \(section)")
                 let moved = XMLElement("nvpair", ["name": new, "value": value ?? pair["value"]])
                 if let section = CIBSection(rawValue: section) {
-                    try mergeOptions(XMLElement("meta_attributes", children: [moved]), into: section)
+                    try mergeOptions(XMLElement("meta_attributes", children: [moved]), into: section, &index)
                 }
                 continue
             case .dropped(let reason):

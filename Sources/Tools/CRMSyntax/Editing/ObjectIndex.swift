@@ -1,36 +1,58 @@
+internal import Basics
 internal import CIB
 internal import ToolSupport
 package import XMLTree
 
 /// Finds and edits the objects of a draft without searching it, so that the time to load a file is proportional to its size.
 ///
+/// A resource that moves leaves a gap, so that no other object changes its position. `closeGaps` removes them.
+///
 /// - Invariant: It describes the draft's configuration only as long as all edits go through it.
 package struct ObjectIndex {
-    private struct Section {
-        /// A number for each child of the section, in order. Unlike a position, it survives insertions.
-        var keys: [Int] = []
-        /// For each object, the number of the child that is or contains it.
-        var owners: [String: Int] = [:]
-    }
-
     /// Knows all IDs in the configuration.
     var identifiers: IDGenerator
     /// Includes every resource that a constraint refers to.
     private(set) var constrained: Set<String> = []
-    private var sections: [String: Section] = [:]
-    private var lastKey = 0
+    /// The sets of options that statements have been merged into, by section and position.
+    var optionSets: [CIBSection: [Int: SetIndex]] = [:]
+    /// The ID of each node that has an entry.
+    private var nodeIDs: [NodeName: String] = [:]
+    /// Filled when it is first needed.
+    private var remoteNodes: Set<NodeName>?
+    /// The path of each object inside its section, by section and name.
+    private var paths: [String: [String: XMLIndexPath]] = [:]
     /// The objects of the draft's base, by section and name.
     private var originals: [String: [String: XMLElement]] = [:]
 
-    package init(_ draft: ConfigurationDraft) {
+    /// - Parameter statements: Those that will be added. No generated ID takes one of theirs.
+    package init(_ draft: ConfigurationDraft, expecting statements: [LoadedStatement] = []) {
         identifiers = IDGenerator(draft.configuration)
+        for loaded in statements {
+            loaded.statement.element.forEachDescendant { if let id = $0.uniqueID { identifiers.reserved.insert(id) } }
+        }
         for section in draft.configuration.children {
-            for (position, child) in section.children.enumerated() {
-                addKey(for: child, at: position, in: section.name)
-            }
+            for (position, child) in section.children.enumerated() { record(child, at: [position], in: section.name) }
         }
         for section in draft.base.configuration.children { originals[section.name] = section.objectsByName }
     }
+
+    /// Catches up with edits that did not go through the index.
+    package mutating func update(_ draft: ConfigurationDraft) {
+        let reserved = identifiers.reserved
+        self = ObjectIndex(draft)
+        identifiers.reserved = reserved
+    }
+
+    /// Returns the ID that the cluster has recorded for a node.
+    mutating func nodeID(of name: String, in draft: ConfigurationDraft) -> String? {
+        if let id = nodeIDs[NodeName(name)] { return id }
+        if paths["nodes"]?[name] != nil { return name }
+        if remoteNodes == nil { remoteNodes = Set(draft.remoteNames.map { NodeName($0) }) }
+        return remoteNodes?.firstIndex(of: NodeName(name)).flatMap { remoteNodes?[$0].description }
+    }
+
+    /// Returns the position in its section of an object that is not a member of another.
+    func position(of name: String, in section: CIBSection) -> Int? { paths[section.rawValue]?[name]?.first }
 
     func original(_ name: String, in section: CIBSection) -> XMLElement? { originals[section.rawValue]?[name] }
 
@@ -47,71 +69,90 @@ package struct ObjectIndex {
     mutating func edit(
         _ name: String, in section: CIBSection, of configuration: inout XMLElement, _ body: (inout XMLElement) -> Void
     ) {
-        guard let path = path(to: name, in: section, of: configuration),
-            let key = sections[section.rawValue]?.owners[name]
-        else { return }
+        guard let path = path(to: name, in: section, of: configuration) else { return }
         configuration.edit(at: path[...]) { element in
             identifiers.release(element)
-            setOwner(nil, of: element, in: section.rawValue)
+            record(element, at: nil, in: section.rawValue)
             body(&element)
             identifiers.fill(&element, prefix: element.id ?? element.name)
-            setOwner(key, of: element, in: section.rawValue)
+            record(element, at: Array(path.dropFirst()), in: section.rawValue)
         }
     }
 
-    /// Takes a resource out, in order to put it elsewhere. Returns its position too, if it was at the top level.
+    mutating func append(operation: XMLElement, to id: String, of configuration: inout XMLElement) {
+        guard let path = path(to: id, in: .resources, of: configuration) else { return }
+        configuration.edit(at: path[...]) { resource in
+            resource.withChild("operations") { operations in
+                var operation = operation
+                identifiers.fill(&operation, prefix: operations.id ?? id)
+                operations.children.append(operation)
+            }
+        }
+    }
+
+    /// Takes a resource out, in order to put it elsewhere. Returns the position of its gap too, if that is at the top
+    /// level.
     mutating func take(resource id: String, from configuration: inout XMLElement) -> (
         element: XMLElement, position: Int?
     )? {
-        guard let path = path(to: id, in: .resources, of: configuration), let last = path.last else { return nil }
+        guard let path = path(to: id, in: .resources, of: configuration) else { return nil }
         let element = configuration.element(at: path).withoutCommentsBefore
-        configuration.edit(at: path.dropLast()) { _ = $0.removeChild(at: last) }
-        setOwner(nil, of: element, in: "resources")
-        if path.count == 2 { sections["resources"]?.keys.remove(at: last) }
-        return (element, path.count == 2 ? last : nil)
+        configuration.edit(at: path[...]) { $0.become(XMLElement(gapName)) }
+        record(element, at: nil, in: "resources")
+        return (element, path.count == 2 ? path[1] : nil)
     }
 
-    /// Adds an object at a position or at the end of a section, and gives IDs to its parts.
+    /// Adds an object in a gap or at the end of a section, gives IDs to its parts, and returns its position.
+    @discardableResult
     mutating func insert(
-        _ element: XMLElement, at position: Int? = nil, in section: CIBSection, of configuration: inout XMLElement
-    ) {
+        _ element: XMLElement, inGap gap: Int? = nil, in section: CIBSection, of configuration: inout XMLElement
+    ) -> Int {
         var element = element
         identifiers.fill(&element, prefix: element.id ?? element.name)
-        configuration.withChild(section.rawValue) { parent in
-            addKey(for: element, at: position ?? parent.children.count, in: parent.name)
-            if let position { parent.children.insert(element, at: position) } else { parent.append(.element(element)) }
+        return configuration.withChild(section.rawValue) { parent in
+            let position = gap ?? parent.children.count
+            record(element, at: [position], in: parent.name)
+            if let gap { parent.children[gap].become(element) } else { parent.append(.element(element)) }
+            return position
         }
     }
 
     private func path(to name: String, in section: CIBSection, of configuration: XMLElement) -> XMLIndexPath? {
-        guard let key = sections[section.rawValue]?.owners[name],
-            let parent = configuration.childIndex(section.rawValue),
-            let top = sections[section.rawValue]?.keys.firstIndex(of: key)
-        else { return nil }
-        func search(_ element: XMLElement) -> XMLIndexPath? {
-            if element.objectName == name { return [] }
-            for (index, member) in element.children.enumerated() where isResource(member) {
-                if let rest = search(member) { return [index] + rest }
-            }
+        guard let path = paths[section.rawValue]?[name], let parent = configuration.childIndex(section.rawValue) else {
             return nil
         }
-        return search(configuration.children[parent].children[top]).map { [parent, top] + $0 }
+        return [parent] + path
     }
 
-    private mutating func addKey(for child: XMLElement, at position: Int, in section: String) {
-        lastKey += 1
-        sections[section, default: Section()].keys.insert(lastKey, at: position)
-        setOwner(lastKey, of: child, in: section)
-    }
-
-    private mutating func setOwner(_ key: Int?, of element: XMLElement, in section: String) {
-        if let name = element.objectName { sections[section]?.owners[name] = key }
+    /// - Parameter path: `nil` if the object has been removed.
+    private mutating func record(_ element: XMLElement, at path: XMLIndexPath?, in section: String) {
+        guard section != "fencing-topology" else { return }
+        if let name = element.objectName { paths[section, default: [:]][name] = path }
         if section == "constraints" { constrained.formUnion(element.constrainedResources) }
-        for member in element.children where isResource(member) { setOwner(key, of: member, in: section) }
+        if section == "nodes", let name = element["uname"] { nodeIDs[NodeName(name)] = path == nil ? nil : element.id }
+        for (position, member) in element.children.enumerated() where isResource(member) {
+            record(member, at: path.map { $0 + [position] }, in: section)
+        }
+    }
+}
+
+private let gapName = "#gap"
+
+extension ConfigurationDraft {
+    /// Must be called after the last statement that was added with an `ObjectIndex`, which is then out of date.
+    package mutating func closeGaps() {
+        if let section = configuration.childIndex("resources") { configuration.children[section].closeGaps() }
     }
 }
 
 extension XMLElement {
+    fileprivate mutating func closeGaps() {
+        if children.contains(where: { $0.name == gapName }) {
+            nodes = nodes.filter { if case .element(let child) = $0 { child.name != gapName } else { true } }
+        }
+        for index in children.indices where isResource(children[index]) { children[index].closeGaps() }
+    }
+
     /// The objects in this section, including the members of groups, clones and bundles.
     fileprivate var objectsByName: [String: XMLElement] {
         var found: [String: XMLElement] = [:]

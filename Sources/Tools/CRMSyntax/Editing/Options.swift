@@ -7,64 +7,67 @@ package import XMLTree
 extension ConfigurationDraft {
     /// Merges options into their set, updating existing names and adding new ones.
     package mutating func mergeOptions(_ element: XMLElement, into section: CIBSection) throws(CommandFailure) {
+        var index = ObjectIndex(self)
+        try mergeOptions(element, into: section, &index)
+    }
+
+    mutating func mergeOptions(
+        _ element: XMLElement, into section: CIBSection, _ index: inout ObjectIndex
+    ) throws(CommandFailure) {
         if element.name == section.rawValue {
-            for set in element.children { try mergeOptions(set, into: section) }
+            for set in element.children { try mergeOptions(set, into: section, &index) }
+            return
+        }
+        if let reference = element["id-ref"] {
+            let isPresent = configuration.child(section.rawValue)?.children.contains { $0["id-ref"] == reference }
+            if isPresent != true { index.insert(element, in: section, of: &configuration) }
             return
         }
         var element = element
-        if element.name == "cluster_property_set" {
-            element = try convertLegacyOptions(outOf: element)
+        if element.name == "cluster_property_set", !element.children.isEmpty {
+            element = try convertLegacyOptions(outOf: element, &index)
             if element.children.isEmpty { return }
         }
-        let id = element.id ?? defaultSetID(section, element)
-        updateOptionAliases(of: element, inSet: id, of: section)
-        // Generate IDs separately from the set, so that an existing set keeps its ID.
-        var identifiers = IDGenerator(configuration)
-        configuration.withChild(section.rawValue) { section in
-            section.withChild(element.name, id: id) { set in
+        let id = element.id ?? defaultSetID(section, element, index)
+        let position =
+            index.position(of: id, in: section)
+            ?? index.insert(XMLElement(element.name, ["id": id]), in: section, of: &configuration)
+        // `load replace` and `edit` have emptied the set, and its values are to keep their IDs.
+        if let former = index.original(id, in: section),
+            configuration.child(section.rawValue)?.children[position].children.isEmpty == true
+        {
+            let comments = element.comments
+            element.adoptIdentifiers(from: former)
+            element.comments = comments
+        }
+        notes += configuration.withChild(section.rawValue) { parent in
+            parent.edit(at: [position]) { set in
+                var values = index.optionSets[section]?.removeValue(forKey: position) ?? SetIndex(set)
+                defer { index.optionSets[section, default: [:]][position] = values }
+                let changes = set.updateOptionAliases(of: element, in: section, values)
                 for attribute in element.attributes where attribute.name != "id" {
                     set[attribute.name] = attribute.value
                 }
-                for child in element.children { mergePart(child, into: &set, &identifiers) }
-                let known = set.commentLines
-                for comment in element.comments where !known.contains(comment) { set.append(.comment(comment)) }
+                values.merge(element, into: &set, &index.identifiers)
+                return changes
             }
         }
-    }
-
-    /// Keeps option aliases consistent. If an option in `given` is already set under another of its names, that entry
-    /// gets the new value too, because it could otherwise take precedence.
-    private mutating func updateOptionAliases(of given: XMLElement, inSet id: String, of section: CIBSection) {
-        let table = section == .clusterOptions ? OptionTable.cluster : .resourceMeta
-        guard let place = configuration.child(section.rawValue)?.childIndex(given.name, id: id) else { return }
-        let names = given.children.compactMap { $0["name"] }
-        var changed: [String] = []
-        configuration.withChild(section.rawValue) { section in
-            for (index, pair) in section.children[place].children.enumerated() {
-                guard let name = pair["name"], !names.contains(name), let option = table[name],
-                    let new = given.children.first(where: { option.names.contains($0["name"] ?? "") }),
-                    new["value"] != pair["value"]
-                else { continue }
-                section.children[place].children[index]["value"] = new["value"]
-                changed.append(
-                    "\(name) is an alias of \(new["name"] ?? ""), so it was also set to \(new["value"] ?? "")")
-            }
-        }
-        notes += changed
     }
 
     /// Returns the ID of the set to use when none is specified: the conventional one, or the first existing set without
     /// a rule.
-    private func defaultSetID(_ section: CIBSection, _ element: XMLElement) -> String {
+    private func defaultSetID(_ section: CIBSection, _ element: XMLElement, _ index: ObjectIndex) -> String {
         let usual =
             switch section {
             case .resourceDefaults: "rsc-options"
             case .operationDefaults: "op-options"
             default: "cib-bootstrap-options"
             }
-        let sets = configuration.child(section.rawValue)?.children(element.name) ?? []
-        if sets.contains(where: { $0.id == usual }) { return usual }
-        return sets.first { $0.child("rule") == nil }?.id ?? usual
+        if index.position(of: usual, in: section) != nil { return usual }
+        // A rule is the first child of its set.
+        return configuration.child(section.rawValue)?.children.first {
+            $0.name == element.name && $0.id != nil && $0.children.first?.name != "rule"
+        }?.id ?? usual
     }
 
     /// Removes options from every set in a section, or only from `setID`.
@@ -151,26 +154,30 @@ extension ConfigurationDraft {
     }
 }
 
-/// Merges one child element into an attribute set. An nvpair updates the existing nvpair of the same name. Any other
-/// child, such as a rule or an `id-ref`, is added.
-func mergePart(_ child: XMLElement, into set: inout XMLElement, _ identifiers: inout IDGenerator) {
-    if child.name == "nvpair", let name = child["name"],
-        let index = set.children.firstIndex(where: { $0.name == "nvpair" && $0["name"] == name })
-    {
-        set.children[index]["value"] = child["value"]
-        return
-    }
-    var child = child
-    identifiers.fill(&child, prefix: set.id ?? "")
-    // A rule must precede the values that it controls.
-    if child.name == "rule" {
-        set.children.insert(child, at: set.children.firstIndex { $0.name != "rule" } ?? set.children.count)
-    } else {
-        set.children.append(child)
-    }
-}
-
 extension XMLElement {
+    /// Keeps option aliases consistent. If an option in `given` is already in this set under another of its names, that
+    /// entry gets the new value too, because it could otherwise take precedence.
+    ///
+    /// - Returns: A note for each entry that has changed.
+    fileprivate mutating func updateOptionAliases(
+        of given: XMLElement, in section: CIBSection, _ values: SetIndex
+    ) -> [String] {
+        let table = section == .clusterOptions ? OptionTable.cluster : .resourceMeta
+        let names = Set(given.children.compactMap { $0["name"] })
+        var notes: [String] = []
+        for new in given.children {
+            guard let name = new["name"], let option = table[name] else { continue }
+            for alias in option.names where !names.contains(alias) {
+                guard let position = values.position(of: alias), children[position]["value"] != new["value"] else {
+                    continue
+                }
+                children[position]["value"] = new["value"]
+                notes.append("\(alias) is an alias of \(name), so it was also set to \(new["value"] ?? "")")
+            }
+        }
+        return notes
+    }
+
     fileprivate mutating func setValue(
         _ name: String, _ value: String?, in setName: String, _ identifiers: inout IDGenerator,
         setID: String? = nil, wanted: String? = nil, pairID: String? = nil

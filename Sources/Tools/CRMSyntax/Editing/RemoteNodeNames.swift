@@ -1,5 +1,6 @@
 internal import Basics
 internal import CIB
+internal import ToolSupport
 package import XMLTree
 
 /// Returns the names of all remote and guest nodes, without duplicates.
@@ -21,10 +22,10 @@ package func remoteNodeNames(in elements: [XMLElement]) -> [String] {
             case "node_state": name = part["remote_node"] == "true" ? part.id : nil
             default: name = nil
             }
-            if let name, !names.contains(name) { names.append(name) }
+            if let name { names.append(name) }
         }
     }
-    return names
+    return names.uniqued
 }
 
 extension ConfigurationDraft {
@@ -41,7 +42,7 @@ extension ConfigurationDraft {
         }
     }
 
-    private var remoteNames: [String] {
+    var remoteNames: [String] {
         remoteNodeNames(in: [configuration.child("resources"), base.root.child("status")].compactMap { $0 })
     }
 }

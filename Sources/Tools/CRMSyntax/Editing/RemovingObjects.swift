@@ -29,6 +29,26 @@ extension ConfigurationDraft {
         return object.section == "tags" ? removeFromTags(object.id) : []
     }
 
+    /// Deletes objects like `delete`. The time is linear in the size of the configuration, unless what stays refers to them.
+    package mutating func delete(all objects: [ConfigurationObject]) throws(CommandFailure) {
+        let names = Set(objects.map(\.name))
+        func isListed(_ element: XMLElement) -> Bool { names.contains(element.id ?? "") }
+        configuration.withChild("constraints") { $0.removeChildren(where: isListed) }
+        redirections.removeAll { names.contains($0.constraint) }
+        var mentioned: Set<String> = []
+        for section in ["constraints", "tags"] {
+            configuration.child(section)?.forEachDescendant { mentioned.formUnion($0.attributes.map(\.value)) }
+        }
+        func goesAlone(_ element: XMLElement) -> Bool {
+            isResource(element) && isListed(element) && !mentioned.contains(element.id ?? "")
+                && element.children.filter(isResource).allSatisfy(goesAlone)
+        }
+        configuration.withChild("resources") { $0.removeChildren(where: goesAlone) }
+        let remaining = Set(orderedObjects(of: configuration).map(\.name))
+        // An object may also go as a dependent of an earlier one.
+        for name in objects.map(\.name) where remaining.contains(name) && object(name) != nil { _ = try delete(name) }
+    }
+
     private mutating func deleteResource(_ element: XMLElement) -> [String] {
         let id = element.id ?? ""
         let holder = container(of: id)

@@ -13,7 +13,7 @@ func parseRole(_ reader: inout WordReader) throws(CommandFailure) -> Configurati
 /// Parses `acl_target USER ROLE …` and `acl_group GROUP ROLE …`.
 func parseRoleHolder(_ reader: inout WordReader, elementName: String) throws(CommandFailure) -> ConfigurationStatement {
     let name = try reader.take(elementName == "acl_group" ? "a group name" : "a user name")
-    reader.subject += " " + name
+    reader.subject += " " + excerpt(name)
     let roles = reader.takeRest()
     if roles.isEmpty { throw reader.failure("no roles specified", expected: "one or more role IDs") }
     return ConfigurationStatement(
@@ -75,7 +75,8 @@ private func selection(_ word: String, _ reader: WordReader) throws(CommandFailu
     case "attr", "attribute": name = "attribute"
     case let keyword:
         guard let shortcut = AccessShortcut.all.first(where: { $0.word == keyword }) else { return nil }
-        let arguments = parts.count < 2 ? [] : parts[1].split(separator: ":", omittingEmptySubsequences: false)
+        let arguments =
+            parts.count < 2 ? [] : parts[1].split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
         guard let expression = shortcut.expression(arguments.map(String.init)) else {
             throw reader.failure("invalid arguments for the shortcut \(keyword)", expected: "\(keyword):ID[:…]")
         }

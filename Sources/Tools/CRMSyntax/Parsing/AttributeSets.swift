@@ -82,7 +82,8 @@ func parseParts(
             try parseOperations(&reader, into: &element)
         } else {
             throw reader.failure(
-                "unexpected word", expected: list(keywords, last: "or"), advice: suggestion(for: word, among: keywords))
+                "unexpected word", expected: list(keywords, last: "or"),
+                advice: suggestion(for: excerpt(word), among: keywords))
         }
     }
 }
@@ -118,28 +119,32 @@ func parseOperation(_ reader: inout WordReader) throws(CommandFailure) -> XMLEle
     let name = try reader.take("the name of an operation, such as monitor")
     guard splitPair(name) == nil else {
         throw CommandFailure(
-            .usage, "\(reader.subject): unexpected \"\(name)\" after op, expected an operation name such as monitor")
+            .usage,
+            "\(reader.subject): unexpected \"\(excerpt(name))\" after op, expected an operation name such as monitor")
     }
     var operation = XMLElement("op", ["name": name])
     var parameters = XMLElement("instance_attributes")
+    let subject = "\(reader.subject): op \(excerpt(name))"
     while let pair = parsePair(&reader) {
         guard let attribute = pair["name"], pair["id-ref"] == nil else {
             parameters.children.append(pair)
             continue
         }
         guard let value = pair["value"] else {
-            throw CommandFailure(
-                .usage,
-                "\(reader.subject): op \(name): \"\(attribute)\" has no value, expected NAME=VALUE, such as interval=10s"
-            )
+            let word = place(ofWord: reader.position - 1, in: reader.words)
+            throw .usage("\(subject): \(word) has no value, expected NAME=VALUE, such as interval=10s")
         }
         if operationAttributes.contains(attribute) {
             operation[attribute] = value
-        } else if let meant = operationAttributes.sorted().first(where: { editDistance(attribute, $0, upTo: 1) != nil })
-        {
-            throw CommandFailure(
-                .usage, "\(reader.subject): op \(name): unknown attribute \"\(attribute)\"; did you mean \(meant)?",
-                advice: "To pass it to the agent as a parameter, use: op_params \(attribute)=\(value)")
+        } else if let meant = operationAttributes.filter({ editDistance(attribute, $0, upTo: 1) != nil }).min() {
+            // Published configurations have start_delay and on_fail, which crmsh passes to the agent.
+            guard attribute == meant.replacing("-", with: "_") else {
+                throw .usage(
+                    "\(subject): unknown attribute \"\(attribute)\"; did you mean \(meant)?",
+                    advice: "To pass it to the agent as a parameter, use: op_params \(attribute)=VALUE")
+            }
+            reader.warnings.append("\(subject): \(attribute) is only passed to the agent; did you mean \(meant)?")
+            parameters.children.append(pair)
         } else {
             parameters.children.append(pair)
         }

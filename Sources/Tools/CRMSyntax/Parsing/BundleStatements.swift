@@ -23,7 +23,7 @@ func parseBundle(_ reader: inout WordReader) throws(CommandFailure) -> Configura
         guard bundleParts.contains(word) else {
             throw reader.failure(
                 "unexpected word", expected: list(bundleParts, last: "or"),
-                advice: suggestion(for: word, among: bundleParts))
+                advice: suggestion(for: excerpt(word), among: bundleParts))
         }
         _ = reader.take()
         switch word {
@@ -36,11 +36,13 @@ func parseBundle(_ reader: inout WordReader) throws(CommandFailure) -> Configura
             while let (name, value) = reader.next.flatMap(splitPair) {
                 _ = reader.take()
                 part[name] = value
+                try requireFewSettings(in: part, reader)
             }
             if let owner = mappings[word] {
                 bundle.withChild(owner) { $0.children.append(part) }
             } else {
                 bundle.withChild(word) { for attribute in part.attributes { $0[attribute.name] = attribute.value } }
+                try requireFewSettings(in: bundle.child(word) ?? part, reader)
             }
         }
     }
@@ -52,4 +54,9 @@ func parseBundle(_ reader: inout WordReader) throws(CommandFailure) -> Configura
     var statement = ConfigurationStatement(.object(.resources), bundle)
     statement.members = members
     return statement
+}
+
+private func requireFewSettings(in part: XMLElement, _ reader: WordReader) throws(CommandFailure) {
+    guard part.attributes.count > SyntaxLimits.bundleSettings else { return }
+    throw reader.failure("\(part.name) has more settings than the limit of \(SyntaxLimits.bundleSettings)")
 }

@@ -1,3 +1,5 @@
+internal import AccessControl
+internal import Basics
 package import CIB
 package import ToolSupport
 package import XMLTree
@@ -22,10 +24,26 @@ package struct ConfigurationStatement: Sendable, Equatable {
     package var members: [String] = []
     /// The agent name as typed if it lacks a class or provider (`IPaddr2`). It is resolved using the installed agents.
     package var unresolvedAgent: String?
+    /// What is accepted as crmsh accepts it, but probably does not do what was meant.
+    package var warnings: [String] = []
 
     package init(_ kind: Kind, _ element: XMLElement) {
         self.kind = kind
         self.element = element
+    }
+
+    /// Completes the agent name without looking at the installed agents.
+    package mutating func assumeHeartbeatAgent() {
+        guard let typed = unresolvedAgent else { return }
+        element["class"] = "ocf"
+        element["provider"] = "heartbeat"
+        element["type"] = String(typed.trimmingPrefix("ocf:"))
+        unresolvedAgent = nil
+    }
+
+    /// The IDs of the resources that an `xml` statement defines inside its group, clone or bundle.
+    var embeddedResources: [String] {
+        element.children.filter(isResource).flatMap { [$0] + $0.children.filter(isResource) }.compactMap(\.id)
     }
 }
 
@@ -45,7 +63,7 @@ package let statementKeywords = [
 /// - Throws: `.usage`, naming the statement, the offending word, and what was expected.
 /// - Source: the crmsh manual, "Configuration".
 package func parseStatement(_ words: [String]) throws(CommandFailure) -> ConfigurationStatement {
-    var reader = WordReader(words, subject: words.first ?? "configure")
+    var reader = WordReader(words, subject: words.first.map(excerpt) ?? "configure")
     let keyword = try reader.take("one of \(statementKeywords.joined(separator: ", "))").lowercased()
     switch keyword {
     case "node": return try parseNode(&reader)
@@ -70,8 +88,8 @@ package func parseStatement(_ words: [String]) throws(CommandFailure) -> Configu
     case "xml": return try parseXMLStatement(&reader)
     default:
         throw .usage(
-            "unknown configuration keyword \"\(keyword)\"",
-            advice: suggestion(for: keyword, among: statementKeywords)
+            "unknown configuration keyword \"\(excerpt(keyword))\"",
+            advice: suggestion(for: excerpt(keyword), among: statementKeywords)
                 ?? "Expected one of: " + statementKeywords.joined(separator: ", "))
     }
 }
@@ -83,10 +101,11 @@ extension WordReader {
         guard let word = next else { throw failure("unexpected end of line", expected: what) }
         guard isIdentifier(word) else {
             throw failure(
-                "\"\(word)\" is not a valid ID", expected: "a letter or _ followed by letters, digits, _, - or .")
+                "\"\(excerpt(word))\" is not a valid ID",
+                expected: "a letter or _ followed by letters, digits, _, - or .")
         }
         _ = take()
-        subject += " " + word
+        subject += " " + excerpt(word)
         return word
     }
 }
@@ -94,21 +113,43 @@ extension WordReader {
 /// Returns whether the text is a valid XML ID (an `NCName`).
 package func isIdentifier(_ text: String) -> Bool {
     guard let first = text.unicodeScalars.first, first == "_" || first.properties.isAlphabetic else { return false }
-    return text.unicodeScalars.dropFirst().allSatisfy {
-        $0 == "_" || $0 == "-" || $0 == "." || $0.properties.isAlphabetic || $0.properties.numericType != nil
-    }
+    return text.unicodeScalars.allSatisfy(\.isPlain)
 }
+
+/// The element that stands for a member in the `xml` statement of a group, clone or bundle.
+let memberReference = "crmsh-ref"
 
 private func parseXMLStatement(_ reader: inout WordReader) throws(CommandFailure) -> ConfigurationStatement {
     let text = reader.takeRest().joined(separator: " ")
-    let element: XMLElement
-    do { element = try XMLElement(parsing: text) } catch {
-        throw CommandFailure(.dataError, "xml: \(error)")
-    }
+    var element: XMLElement
+    do { element = try XMLElement(parsingUntrusted: Array(text.utf8)) } catch { throw failure(error, inXML: text) }
     guard let kind = ConfigurationStatement.Kind(elementName: element.name) else {
-        throw .usage("xml: <\(element.name)> is not a top-level configuration object")
+        throw .usage("xml: <\(excerpt(element.name))> is not a top-level configuration object")
     }
-    return ConfigurationStatement(kind, element)
+    // A set of defaults is enclosed in its section only to tell which kind it is.
+    if ["rsc_defaults", "op_defaults"].contains(element.name), element.children.count == 1 {
+        element = element.children[0].withoutCommentsBefore
+    }
+    let members = element.children(memberReference).map { $0.id ?? "" }
+    if !members.isEmpty { element.nodes = element.nodes.filter { !$0.isMemberReference } }
+    var statement = ConfigurationStatement(kind, element)
+    statement.members = members
+    return statement
+}
+
+extension XMLNode {
+    fileprivate var isMemberReference: Bool {
+        if case .element(let element) = self { element.name == memberReference } else { false }
+    }
+}
+
+private func failure(_ error: XMLFailure, inXML text: String) -> CommandFailure {
+    guard error.code == .malformed else { return CommandFailure(.dataError, "xml: \(error.message)") }
+    // The XML parser repeats what follows a stray quote or ampersand, and that may be part of a password.
+    let reason = SecretValues.isSensitive(text) ? "not well-formed XML" : excerpt(error.message)
+    let quote = text.unicodeScalars.first(where: \.isCurlyQuote)
+    return CommandFailure(
+        .dataError, "xml: \(reason)", advice: quote.map { "XML needs straight quotes, not the curly quote \($0)." })
 }
 
 extension ConfigurationStatement.Kind {

@@ -88,14 +88,14 @@ func parseOrder(_ reader: inout WordReader) throws(CommandFailure) -> Configurat
                     "invalid ordering kind", expected: "Mandatory:, Optional:, Serialize: or a score such as \"inf:\"")
             }
             _ = reader.take()
-            element["kind"] = Int(score) == 0 ? "Optional" : "Mandatory"
+            element["kind"] = orderingKind(ofScore: score)
         }
     }
     var words = reader.takeRest()
     takeAttribute("symmetrical", from: &words, into: &element)
     if let text = element["symmetrical"] {
         guard let value = Bool(flagText: text) else {
-            throw reader.failure("invalid value \"\(text)\" for symmetrical", expected: "true or false")
+            throw reader.failure("invalid value \"\(excerpt(text))\" for symmetrical", expected: "true or false")
         }
         element["symmetrical"] = value ? "true" : "false"
     }
@@ -114,7 +114,7 @@ func parseTicket(_ reader: inout WordReader) throws(CommandFailure) -> Configura
     element["id"] = try reader.takeIdentifier("the ID of the new constraint")
     let ticket = try reader.take("a ticket name followed by a colon")
     guard ticket.hasSuffix(":"), ticket.utf8.count > 1 else {
-        throw CommandFailure(.usage, "\(reader.subject): missing colon after the ticket name \"\(ticket)\"")
+        throw CommandFailure(.usage, "\(reader.subject): missing colon after the ticket name \"\(excerpt(ticket))\"")
     }
     element["ticket"] = String(ticket.dropLast())
     var words = reader.takeRest()

@@ -14,7 +14,7 @@ package struct LoadedStatement {
     /// The resources that must be added first: the members of a group or clone, or the resource of an operation.
     private var needs: [String] {
         if case .operation(let resource) = statement.kind { return [resource] }
-        return statement.members
+        return statement.members + statement.embeddedResources
     }
 
     /// Sorts statements so that each resource is defined before it is used, and otherwise keeps the file order.
@@ -25,7 +25,8 @@ package struct LoadedStatement {
         let constraints = statements.filter { $0.statement.kind == .object(.constraints) }
         var waiting = statements.filter { $0.statement.kind != .object(.constraints) }
         var result: [LoadedStatement] = []
-        while !waiting.isEmpty {
+        // A clone can contain a group of primitives. What is left after that fails when it is added, with a specific error.
+        for _ in 0..<3 {
             var postponed: [LoadedStatement] = []
             for statement in waiting {
                 if statement.needs.contains(where: { missing.contains($0) && $0 != statement.definedID }) {
@@ -35,11 +36,9 @@ package struct LoadedStatement {
                     if let id = statement.definedID { missing.remove(id) }
                 }
             }
-            // Statements in a dependency cycle fail later, when they are added, with a specific error.
-            if postponed.count == waiting.count { return result + postponed + constraints }
             waiting = postponed
         }
-        return result + constraints
+        return result + waiting + constraints
     }
 
     private var definedID: String? {

@@ -20,12 +20,12 @@ func parseOptions(
         }
         if pair["value"] == "" {
             throw CommandFailure(
-                .usage, "\(reader.subject): the value of \(pair["name"] ?? "") is empty",
+                .usage, "\(reader.subject): the value of \(excerpt(pair["name"] ?? "")) is empty",
                 advice: "To remove an option, use: configure \(reader.subject) --delete NAME")
         }
         set.children.append(pair)
     }
-    if set.children.isEmpty, set.id == nil { throw reader.failure("nothing to set", expected: "NAME=VALUE") }
+    if set.children.isEmpty, set.attributes.isEmpty { throw reader.failure("nothing to set", expected: "NAME=VALUE") }
     return ConfigurationStatement(.options(section), set)
 }
 
@@ -40,11 +40,11 @@ func parseNode(_ reader: inout WordReader) throws(CommandFailure) -> Configurati
     }
     let name = try reader.take("the name of a node").split(separator: ":", maxSplits: 1).map(String.init)
     element["uname"] = name.first
-    reader.subject += " " + (name.first ?? "")
+    reader.subject += " " + excerpt(name.first ?? "")
     if name.count > 1 {
         guard ["normal", "member", "ping", "remote"].contains(name[1]) else {
             throw CommandFailure(
-                .usage, "\(reader.subject): invalid node type \"\(name[1])\", expected member or remote")
+                .usage, "\(reader.subject): invalid node type \"\(excerpt(name[1]))\", expected member or remote")
         }
         element["type"] = name[1]
     }
@@ -59,9 +59,10 @@ func parseTag(_ reader: inout WordReader) throws(CommandFailure) -> Configuratio
     if word.hasSuffix(":") { word.removeLast() }
     guard isIdentifier(word) else {
         throw CommandFailure(
-            .usage, "tag: \"\(word)\" is not a valid ID, expected a letter followed by letters, digits, _, - or .")
+            .usage,
+            "tag: \"\(excerpt(word))\" is not a valid ID, expected a letter followed by letters, digits, _, - or .")
     }
-    reader.subject += " " + word
+    reader.subject += " " + excerpt(word)
     let objects = reader.takeRest()
     if objects.isEmpty { throw reader.failure("the tag is empty", expected: "one or more object IDs") }
     return ConfigurationStatement(
@@ -97,4 +98,21 @@ func parseFencingTopology(_ reader: inout WordReader) throws(CommandFailure) -> 
         }
     }
     return ConfigurationStatement(.fencingTopology, topology)
+}
+
+extension XMLElement {
+    /// Whether the levels of this parsed fencing topology have no target, and so apply to every node.
+    var hasLevelsForAllNodes: Bool { children.first?["target"] == "@@" }
+
+    /// Returns the levels of a parsed fencing topology, each with its target.
+    func fencingLevels(forNodes names: [String]) -> [XMLElement] {
+        guard hasLevelsForAllNodes else { return children }
+        return names.flatMap { name in
+            children.map { level in
+                var level = level
+                level["target"] = name
+                return level
+            }
+        }
+    }
 }

@@ -39,15 +39,16 @@ func setResource(
     } else {
         throw CommandFailure(
             .usage,
-            "\(reader.subject): invalid \(qualifier.rawValue) \"\(suffix)\" in \"\(word)\", expected \(qualifier.expected)"
+            "\(reader.subject): invalid \(qualifier.rawValue) \"\(excerpt(suffix))\" in \"\(excerpt(word))\", expected \(qualifier.expected)"
         )
     }
 }
 
 private func splitQualified(_ word: String, _ reader: WordReader) throws(CommandFailure) -> (String, String?) {
-    let parts = word.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+    let parts = word.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false).map(String.init)
     guard parts.count <= 2, parts.allSatisfy({ !$0.isEmpty }), splitPair(word) == nil else {
-        throw CommandFailure(.usage, "\(reader.subject): invalid resource \"\(word)\", expected ID or ID:QUALIFIER")
+        throw CommandFailure(
+            .usage, "\(reader.subject): invalid resource \"\(excerpt(word))\", expected ID or ID:QUALIFIER")
     }
     return (parts[0], parts.count > 1 ? parts[1] : nil)
 }
@@ -85,7 +86,8 @@ func parseResourceSets(
                     guard let value = qualifier.canonical(text) else {
                         throw setFailure(
                             reader,
-                            "invalid \(qualifier.rawValue) \"\(text)\" in \"\(word)\", expected \(qualifier.expected)")
+                            "invalid \(qualifier.rawValue) \"\(excerpt(text))\" in \"\(excerpt(word))\", expected \(qualifier.expected)"
+                        )
                     }
                     return value
                 }
@@ -139,16 +141,15 @@ private struct OpenSet {
     init(bracket: String? = nil) { self.bracket = bracket }
 
     mutating func take(_ pair: (name: String, value: String), _ reader: WordReader) throws(CommandFailure) {
-        guard let value = Bool(flagText: pair.value) else {
-            throw setFailure(reader, "invalid value \"\(pair.value)\" for \(pair.name), expected true or false")
-        }
-        switch pair.name {
-        case "sequential": sequential = value
-        case "require-all": requiresAll = value
-        default:
+        guard pair.name == "sequential" || pair.name == "require-all" else {
             throw setFailure(
-                reader, "unknown resource set option \"\(pair.name)\", expected sequential or require-all")
+                reader, "unknown resource set option \"\(excerpt(pair.name))\", expected sequential or require-all")
         }
+        guard let value = Bool(flagText: pair.value) else {
+            throw setFailure(
+                reader, "invalid value \"\(excerpt(pair.value))\" for \(pair.name), expected true or false")
+        }
+        if pair.name == "sequential" { sequential = value } else { requiresAll = value }
     }
 
     func finish(into sets: inout [XMLElement], _ kind: ConstraintQualifier) {

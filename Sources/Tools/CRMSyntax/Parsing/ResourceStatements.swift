@@ -22,6 +22,7 @@ func parsePrimitive(_ reader: inout WordReader, isTemplate: Bool) throws(Command
         allowsOperations: true)
     var statement = ConfigurationStatement(.object(.resources), element)
     statement.unresolvedAgent = unresolved
+    statement.warnings = reader.warnings
     return statement
 }
 
@@ -34,7 +35,7 @@ private func setAgent(
     let parts = text.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false).map(String.init)
     let expected = "CLASS:PROVIDER:TYPE (ocf), CLASS:TYPE (systemd, lsb, stonith, …) or TYPE"
     guard parts.allSatisfy({ !$0.isEmpty && !$0.contains("=") }) else {
-        throw CommandFailure(.usage, "\(reader.subject): invalid agent \"\(text)\", expected \(expected)")
+        throw CommandFailure(.usage, "\(reader.subject): invalid agent \"\(excerpt(text))\", expected \(expected)")
     }
     if parts.count == 1 || (parts.count == 2 && parts[0] == "ocf") { return text }
     // For other classes than OCF, everything after the class is the type, even if it contains colons.
@@ -42,7 +43,7 @@ private func setAgent(
     guard agentClasses.contains(parts[0]) else {
         throw CommandFailure(
             .usage,
-            "\(reader.subject): unknown agent class \"\(parts[0])\", expected \(list(agentClasses, last: "or"))",
+            "\(reader.subject): unknown agent class \"\(excerpt(parts[0]))\", expected \(list(agentClasses, last: "or"))",
             advice: suggestion(for: parts[0], among: agentClasses))
     }
     element["class"] = parts[0]
@@ -56,8 +57,9 @@ func parseGroup(_ reader: inout WordReader) throws(CommandFailure) -> Configurat
     var element = XMLElement("group")
     element["id"] = try reader.takeIdentifier("the ID of the new group")
     var members: [String] = []
+    var known: Set<String> = []
     while let word = reader.next, !word.contains("="), word.lowercased() != "params", word.lowercased() != "meta" {
-        if members.contains(word) { throw reader.failure("duplicate group member") }
+        if !known.insert(word).inserted { throw reader.failure("duplicate group member") }
         _ = reader.take()
         members.append(word)
     }
@@ -91,7 +93,9 @@ func parseMonitor(_ reader: inout WordReader) throws(CommandFailure) -> Configur
     if target.count > 1 {
         guard let role = canonicalRole(target[1]) else {
             throw CommandFailure(
-                .usage, "monitor \(resource): invalid role \"\(target[1])\", expected \(list(roleNames, last: "or"))")
+                .usage,
+                "monitor \(excerpt(resource)): invalid role \"\(excerpt(target[1]))\", expected \(list(roleNames, last: "or"))"
+            )
         }
         operation["role"] = role
     }

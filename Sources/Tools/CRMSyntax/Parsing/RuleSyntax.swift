@@ -26,6 +26,9 @@ func parseRule(_ reader: inout WordReader) throws(CommandFailure) -> XMLElement 
         if let operation, operation != word {
             throw reader.failure("cannot mix \"and\" and \"or\" in one rule", advice: "Write two rules instead.")
         }
+        guard rule.children.count < SyntaxLimits.ruleTerms else {
+            throw reader.failure("the rule has more expressions than the limit of \(SyntaxLimits.ruleTerms)")
+        }
         operation = word
         _ = reader.take()
         rule.children.append(try parseExpression(&reader))
@@ -114,7 +117,8 @@ private func parseDateExpression(_ reader: inout WordReader) throws(CommandFailu
         }
         expression.children.append(specification)
     default:
-        throw CommandFailure(.usage, "\(reader.subject): unexpected \"\(word)\" after date, expected \(expected)")
+        throw CommandFailure(
+            .usage, "\(reader.subject): unexpected \"\(excerpt(word))\" after date, expected \(expected)")
     }
     return expression
 }

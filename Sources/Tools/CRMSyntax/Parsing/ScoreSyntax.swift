@@ -30,6 +30,9 @@ func scoreAttribute(_ text: String) -> (name: String, value: String) {
     canonicalScore(text).map { ("score", $0) } ?? ("score-attribute", text)
 }
 
+/// Returns the `kind` of ordering constraint that a score stands for.
+func orderingKind(ofScore score: String) -> String { Int(score) == 0 ? "Optional" : "Mandatory" }
+
 /// The role names as spelled in the CIB.
 let roleNames = ["Stopped", "Started", "Promoted", "Unpromoted", "Master", "Slave"]
 

@@ -7,6 +7,7 @@ struct WordReader {
     private let end: Int
     /// The prefix for error messages: the statement's keyword, followed by its ID once that is parsed.
     var subject: String
+    var warnings: [String] = []
 
     init(_ words: [String], subject: String = "") {
         self.words = words
@@ -59,9 +60,9 @@ struct WordReader {
 
     /// Returns a syntax error located at the next word.
     func failure(_ message: String, expected: String? = nil, advice: String? = nil) -> CommandFailure {
-        let place = next.map { " at \"\($0)\" (word \(position + 1))" } ?? ""
+        let location = isAtEnd ? "" : " at " + place(ofWord: position, in: words)
         return CommandFailure(
-            .usage, "\(subject): \(message)\(place)" + (expected.map { ", expected \($0)" } ?? ""), advice: advice)
+            .usage, "\(subject): \(message)\(location)" + (expected.map { ", expected \($0)" } ?? ""), advice: advice)
     }
 
     /// Throws if any words remain.

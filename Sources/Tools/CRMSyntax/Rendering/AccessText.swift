@@ -3,7 +3,7 @@ internal import XMLTree
 extension ConfigurationText {
     /// Renders `role ID …`, `acl_target USER ROLE …`, or their equivalents in schemas before pacemaker-2.
     func renderAccessRule(_ rule: XMLElement, keyword: String) -> String {
-        var parts = [style.keyword(keyword) + " " + style.identifier(rule.id ?? "")]
+        var parts = [style.keyword(keyword) + " " + style.identifier(word(rule.id ?? ""))]
         if let description = rule["description"] { parts.append(pair("description", description)) }
         for child in rule.children {
             switch child.name {
@@ -19,10 +19,10 @@ extension ConfigurationText {
         var words = [style.keyword(permission["kind"] ?? permission.name)]
         if let description = permission["description"] { words.append(pair("description", description)) }
         if let expression = permission["xpath"] { words.append(renderExpression(expression)) }
-        for (name, word) in [
+        for (name, keyword) in [
             ("reference", "ref"), ("ref", "ref"), ("attribute", "attr"), ("object-type", "type"), ("tag", "type"),
         ] {
-            if let value = permission[name] { words.append(style.keyword(word) + ":" + style.value(value)) }
+            if let value = permission[name] { words.append(style.keyword(keyword) + ":" + style.value(word(value))) }
         }
         return words.joined(separator: " ")
     }
@@ -30,7 +30,7 @@ extension ConfigurationText {
     private func renderExpression(_ expression: String) -> String {
         for shortcut in AccessShortcut.all {
             guard let arguments = shortcut.arguments(of: expression) else { continue }
-            return ([style.keyword(shortcut.word)] + arguments.map(style.value)).joined(separator: ":")
+            return ([style.keyword(shortcut.word)] + arguments.map(word).map(style.value)).joined(separator: ":")
         }
         return style.keyword("xpath") + ":" + style.value(quoted(expression))
     }

@@ -8,13 +8,13 @@ extension ConfigurationText {
                 separator: " ")
         ]
         if let description = alert["description"] { parts.append(pair("description", description)) }
+        let lastClause = alert.children.lastIndex { $0.name != "recipient" } ?? 0
         for (index, child) in alert.children.enumerated() {
             switch child.name {
             case "select": parts.append(renderSelection(child))
             case "recipient":
                 // Without braces, the clauses that follow would apply to this recipient.
-                let needsBraces = alert.children[index...].contains { $0.name != "recipient" }
-                parts.append(renderRecipient(child, inBraces: needsBraces))
+                parts.append(renderRecipient(child, inBraces: index < lastClause))
             default: parts.append(renderAlertSet(child))
             }
         }

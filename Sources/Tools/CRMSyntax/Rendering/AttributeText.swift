@@ -3,13 +3,13 @@ internal import XMLTree
 extension ConfigurationText {
     /// Renders `name=value`, quoting the value if necessary.
     func pair(_ name: String, _ value: String?) -> String {
-        guard let value else { return style.attribute(name) }
-        return style.attribute(name) + "=" + style.value(quoted(value))
+        guard let value else { return style.attribute(word(name)) }
+        return style.attribute(word(name)) + "=" + style.value(quoted(value))
     }
 
     func renderPair(_ element: XMLElement) -> String {
         if let reference = element["id-ref"] {
-            return "@" + reference + (element["name"].map { ":" + $0 } ?? "")
+            return word("@" + reference + (element["name"].map { ":" + $0 } ?? ""))
         }
         let text = pair(element["name"] ?? "", element["value"])
         if let id = element.id, referenced.contains(id) { return "$\(id):" + text }
@@ -54,28 +54,14 @@ extension ConfigurationText {
     }
 
     private func renderOperation(_ operation: XMLElement) -> [String] {
-        var words = [style.keyword("op"), operation["name"] ?? "monitor"]
+        var words = [style.keyword("op"), word(operation["name"] ?? "monitor")]
+        if let id = operation.id, referenced.contains(id) { words.append(pair("id", id)) }
         for attribute in operation.attributes where attribute.name != "id" && attribute.name != "name" {
             words.append(pair(attribute.name, attribute.value))
         }
         let sets = operation.children.map { renderSet($0.name == "meta_attributes" ? "op_meta" : "op_params", $0) }
         return [words.joined(separator: " ")] + sets
     }
-}
-
-/// Double-quotes a value unless it consists only of letters, digits, `_`, `.` and `-`.
-func quoted(_ value: String) -> String {
-    let isPlain = value.unicodeScalars.allSatisfy {
-        $0.properties.isAlphabetic || $0.properties.numericType != nil || "_.-".unicodeScalars.contains($0)
-    }
-    if isPlain && !value.isEmpty { return value }
-    var text = "\""
-    for (character, next) in zip(value, value.dropFirst().map(Optional.some) + [nil]) {
-        // A backslash escapes only a quote or another backslash, and is literal elsewhere.
-        if character == "\"" || (character == "\\" && (next == nil || next == "\\" || next == "\"")) { text += "\\" }
-        text.append(character)
-    }
-    return text + "\""
 }
 
 /// Abbreviates `INFINITY` to `inf`, as crmsh does.

@@ -8,6 +8,7 @@ package struct ConfigurationStyle: Sendable {
     package var attribute: @Sendable (String) -> String
     package var value: @Sendable (String) -> String
     package var score: @Sendable (String) -> String
+    var hasColors = false
 
     /// No colors.
     package static let plain = ConfigurationStyle(
@@ -16,7 +17,7 @@ package struct ConfigurationStyle: Sendable {
     /// Colors for a terminal.
     package static let colored = ConfigurationStyle(
         keyword: { colored($0, 36) }, identifier: { colored($0, 1) }, attribute: { colored($0, 34) },
-        value: { colored($0, 32) }, score: { colored($0, 33) })
+        value: { colored($0, 32) }, score: { colored($0, 33) }, hasColors: true)
 
     private static func colored(_ text: String, _ code: Int) -> String {
         text.isEmpty ? text : "\u{1b}[\(code)m\(text)\u{1b}[0m"
@@ -25,14 +26,16 @@ package struct ConfigurationStyle: Sendable {
 
 /// Renders configuration objects in crmsh syntax, so that parsing the text gives the same objects.
 ///
-/// Objects that the syntax cannot express are rendered as `xml` statements.
+/// Each statement is parsed again before it is returned. If that gives another object, the syntax cannot express it,
+/// and it is rendered as an `xml` statement.
 package struct ConfigurationText {
-    let style: ConfigurationStyle
-    /// The IDs that are referenced by an `id-ref`, and so must appear in the output.
+    private(set) var style: ConfigurationStyle
+    /// The IDs that are referenced by an `id-ref` or an ACL, and so must appear in the output.
     let referenced: Set<String>
     package let nodeNames: [String]
+    let breaksLines: Bool
     /// The separator between an object's clauses.
-    package let separator: String
+    package var separator: String { breaksLines ? " \\\n\t" : " " }
     /// Returns whether an agent type resolves to `ocf:heartbeat` when its provider is omitted.
     private let isFound: (String) -> Bool
 
@@ -48,23 +51,45 @@ package struct ConfigurationText {
     ) {
         self.style = style
         self.isFound = isFound
-        separator = breaksLines ? " \\\n\t" : " "
+        self.breaksLines = breaksLines
         var referenced: Set<String> = []
-        configuration.forEachDescendant { if let id = $0["id-ref"] { referenced.insert(id) } }
+        configuration.forEachDescendant {
+            if let id = $0["id-ref"] ?? $0["reference"] ?? $0["ref"] { referenced.insert(id) }
+        }
         self.referenced = referenced
         nodeNames = configuration.child("nodes")?.children("node").compactMap { $0["uname"] } ?? []
     }
 
     /// Renders one object, without a final newline.
-    package func render(_ element: XMLElement) -> String {
-        guard isExpressible(element), let statement = renderStatement(element) else {
-            return style.keyword("xml") + " " + element.compact()
+    ///
+    /// - Parameter width: The width of the terminal, if long statements are to be wrapped.
+    package func render(_ object: ConfigurationObject, width: Int? = nil) -> String {
+        let comments = object.element.commentLines.map { $0 + "\n" }.joined()
+        var plain = self
+        plain.style = .plain
+        guard let text = plain.renderStatement(object), readsBack(text, as: object.element) else {
+            return comments + style.keyword("xml") + " " + xml(of: object)
         }
-        return element.commentLines.map { $0 + "\n" }.joined() + statement
+        let statement = style.hasColors ? renderStatement(object) ?? text : text
+        return comments + (width.map { continued(statement, to: $0) } ?? statement)
     }
 
-    private func renderStatement(_ element: XMLElement) -> String? {
-        switch element.name {
+    /// Renders an object that is not a set of defaults.
+    package func render(_ element: XMLElement) -> String { render(ConfigurationObject(section: "", element: element)) }
+
+    /// Returns one line of XML. Members have statements of their own, so it only refers to them.
+    private func xml(of object: ConfigurationObject) -> String {
+        var element = object.element.withoutCommentsBefore
+        element.comments = []
+        element.children = element.children.map {
+            isResource($0) ? XMLElement(memberReference, ["id": $0.id]) : $0.withCommentsOnOneLine
+        }
+        return (element.name == "meta_attributes" ? XMLElement(object.section, children: [element]) : element).compact()
+    }
+
+    func renderStatement(_ object: ConfigurationObject) -> String? {
+        let element = object.element
+        return switch element.name {
         case "node": renderNode(element)
         case "primitive", "template": renderPrimitive(element)
         case "group", "clone", "master": renderContainer(element)
@@ -77,17 +102,10 @@ package struct ConfigurationText {
         case "acl_user": renderAccessRule(element, keyword: "user")
         case "alert": renderAlert(element)
         case "cluster_property_set": renderOptions("property", element)
+        case "meta_attributes": renderOptions(object.section, element)
         case "fencing-topology": renderTopology(element)
         default: nil
         }
-    }
-
-    /// Returns whether crmsh syntax can express the element. It cannot express nested rules, or resource and operation
-    /// expressions.
-    private func isExpressible(_ element: XMLElement) -> Bool {
-        if ["rsc_expression", "op_expression"].contains(element.name) { return false }
-        if element.name == "rule", element.child("rule") != nil { return false }
-        return element.children.allSatisfy(isExpressible)
     }
 
     /// Returns only the type (`IPaddr2`) for an installed `ocf:heartbeat` agent, and the full name otherwise.
@@ -101,7 +119,7 @@ package struct ConfigurationText {
 }
 
 /// Returns all objects in the order in which crmsh shows them: nodes, resources, tags, constraints, fencing topology,
-/// options, ACLs and alerts. Each kind is sorted by ID.
+/// options, ACLs and alerts. Each kind is sorted by ID, except for sets of options whose order decides which value is used.
 ///
 /// Sets in `rsc_defaults` and `op_defaults` use their section name as the keyword.
 package func orderedObjects(of configuration: XMLElement) -> [ConfigurationObject] {
@@ -109,7 +127,9 @@ package func orderedObjects(of configuration: XMLElement) -> [ConfigurationObjec
     func add(_ section: String, _ names: [String]) {
         var found: [XMLElement] = []
         for element in configuration.children(section) { found += collect(names, in: element) }
-        found.sort { $0.id ?? "" < $1.id ?? "" }
+        let hasOptions = ["crm_config", "rsc_defaults", "op_defaults"].contains(section)
+        let options = hasOptions ? found.flatMap(\.children).compactMap { $0["name"] } : []
+        if Set(options).count == options.count { found.sort { $0.id ?? "" < $1.id ?? "" } }
         objects += found.map { ConfigurationObject(section: section, element: $0) }
     }
     add("nodes", ["node"])
@@ -168,25 +188,26 @@ package struct ConfigurationObject: Sendable, Equatable {
     }
 }
 
-extension ConfigurationText {
-    package func render(_ object: ConfigurationObject) -> String {
-        guard object.element.name == "meta_attributes" else { return render(object.element) }
-        guard isExpressible(object.element) else {
-            return style.keyword("xml") + " " + XMLElement(object.section, children: [object.element]).compact()
-        }
-        return object.element.commentLines.map { $0 + "\n" }.joined() + renderOptions(object.section, object.element)
-    }
-}
-
 extension XMLElement {
     /// The ID, or `acl_target:ID` for an ACL user. A user may be named like a resource, and that of a remote node is.
     package var objectName: String? { name == "acl_target" ? id.map { "acl_target:" + $0 } : id }
 
     /// The element's XML comments as crmsh comment lines, which precede the statement and begin with `#`.
     var commentLines: [String] {
-        comments.flatMap { $0.split(separator: "\n") }.map { line in
+        comments.flatMap { $0.unicodeScalars.split(whereSeparator: \.isLineEnd) }.map { line in
             let text = trimmed(String(line))
-            return text.hasPrefix("#") ? text : "# " + text
+            return text.unicodeScalars.first == "#" ? text : trimmed("# " + text)
         }
+    }
+
+    fileprivate var withCommentsOnOneLine: XMLElement {
+        func joined(_ text: String) -> String {
+            String(String.UnicodeScalarView(text.unicodeScalars.map { $0 == "\n" ? " " : $0 }))
+        }
+        var element = self
+        element.commentsBefore = commentsBefore.map(joined)
+        element.commentsAtEnd = commentsAtEnd.map(joined)
+        element.children = children.map(\.withCommentsOnOneLine)
+        return element
     }
 }

@@ -5,15 +5,15 @@ extension ConfigurationText {
     func renderLocation(_ element: XMLElement) -> String {
         var head = [style.keyword("location"), style.identifier(element.id ?? "")]
         if let pattern = element["rsc-pattern"] {
-            head.append("/\(pattern)/")
+            head.append(word("/\(pattern)/"))
         } else if let resource = element["rsc"] {
-            head.append(resource)
+            head.append(word(resource))
         } else {
             head += ["{"] + resourceSets(element, .role) + ["}"]
         }
         if let role = element["role"] { head.append(pair("role", role)) }
         if let discovery = element["resource-discovery"] { head.append(pair("resource-discovery", discovery)) }
-        if let node = element["node"] { head += [scoreWord(element), node] }
+        if let node = element["node"] { head += [scoreWord(element), word(node)] }
         return joined([head.joined(separator: " ")] + element.children("rule").map(renderRule))
     }
 
@@ -33,7 +33,9 @@ extension ConfigurationText {
             }
             (ends, qualifier, tail) = (["first", "then"], .action, "symmetrical")
         case "rsc_ticket":
-            words = [style.keyword("rsc_ticket"), style.identifier(element.id ?? ""), (element["ticket"] ?? "") + ":"]
+            words = [
+                style.keyword("rsc_ticket"), style.identifier(element.id ?? ""), word((element["ticket"] ?? "") + ":"),
+            ]
             (ends, qualifier, tail) = (["rsc"], .role, "loss-policy")
         default:
             words = [style.keyword("colocation"), style.identifier(element.id ?? ""), scoreWord(element)]
@@ -54,21 +56,23 @@ extension ConfigurationText {
     }
 
     private func resourceSets(_ element: XMLElement, _ qualifier: ConstraintQualifier) -> [String] {
-        element.children("resource_set").flatMap { set in
+        var openSuffix: String?
+        return element.children("resource_set").flatMap { set -> [String] in
             let sequential = Bool(flagText: set["sequential"] ?? "true") ?? true
             let requiresAll = Bool(flagText: set["require-all"] ?? "true") ?? true
             let suffix = set[qualifier.rawValue].map { ":" + $0 } ?? ""
             let members = set.children("resource_ref").map { ($0.id ?? "") + suffix }
-            if !requiresAll {
-                let order = sequential ? ["sequential=true"] : []
-                return ["["] + members + order + ["]"]
-            }
-            return sequential ? members : ["("] + members + [")"]
+            // Without brackets, a set would continue the one before it.
+            let needsBrackets = !sequential || !requiresAll || suffix == openSuffix
+            openSuffix = needsBrackets ? nil : suffix
+            guard needsBrackets else { return members }
+            let order = sequential ? ["sequential=true"] : []
+            return [requiresAll ? "(" : "["] + members + order + [requiresAll ? ")" : "]"]
         }
     }
 
     private func scoreWord(_ element: XMLElement) -> String {
-        style.score(element["score"].map(shortScore) ?? element["score-attribute"] ?? "") + ":"
+        style.score(element["score"].map(shortScore) ?? element["score-attribute"].map(word) ?? "") + ":"
     }
 
     func renderRule(_ rule: XMLElement) -> String {
@@ -76,7 +80,7 @@ extension ConfigurationText {
         if let reference = rule["id-ref"] { return words[0] + " $id-ref=" + quoted(reference) }
         if let id = rule.id, referenced.contains(id) { words.append("$id=" + quoted(id)) }
         if let role = rule["role"] { words.append("$role=" + quoted(role)) }
-        if rule["score-attribute"] != nil || rule["score"] != "INFINITY" { words.append(scoreWord(rule)) }
+        if rule["score-attribute"] != nil || rule["score"] ?? "INFINITY" != "INFINITY" { words.append(scoreWord(rule)) }
         let expressions = rule.children.map(renderExpression)
         words.append(expressions.joined(separator: " \(style.keyword(rule["boolean-op"] ?? "and")) "))
         return words.joined(separator: " ")
@@ -85,12 +89,11 @@ extension ConfigurationText {
     private func renderExpression(_ expression: XMLElement) -> String {
         let operation = expression["operation"] ?? ""
         if expression.name == "date_expression" { return renderDate(expression, operation) }
-        let attribute = expression["attribute"] ?? ""
+        let attribute = word(expression["attribute"] ?? "")
         guard let value = expression["value"] else { return style.keyword(operation) + " " + attribute }
         let comparison = (expression["type"].map { $0 + ":" } ?? "") + style.keyword(operation)
         let source = expression["value-source"].flatMap { $0 == "literal" ? nil : $0 }
-        let isOneWord = !value.isEmpty && !value.contains { $0.isWhitespace || "\"'\\".contains($0) }
-        return "\(attribute) \(comparison) " + (source.map { "\($0){\(value)}" } ?? (isOneWord ? value : quoted(value)))
+        return "\(attribute) \(comparison) " + word(source.map { "\($0){\(value)}" } ?? value)
     }
 
     private func renderDate(_ expression: XMLElement, _ operation: String) -> String {

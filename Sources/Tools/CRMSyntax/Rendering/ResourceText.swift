@@ -4,7 +4,7 @@ extension ConfigurationText {
     func renderPrimitive(_ element: XMLElement) -> String {
         var head = [style.keyword(element.name == "template" ? "rsc_template" : "primitive")]
         head.append(style.identifier(element.id ?? ""))
-        head.append(element["template"].map { "@" + $0 } ?? agentName(element))
+        head.append(word(element["template"].map { "@" + $0 } ?? agentName(element)))
         return joined([head.joined(separator: " ")] + renderParts(element))
     }
 
@@ -31,8 +31,8 @@ extension ConfigurationText {
     func renderNode(_ element: XMLElement) -> String {
         var head = [style.keyword("node")]
         let name = element["uname"] ?? ""
-        if let id = element.id, id != name { head.append(id + ":") }
-        head.append(style.identifier(name) + (element["type"].map { ":" + $0 } ?? ""))
+        if let id = element.id, id != name { head.append(word(id) + ":") }
+        head.append(style.identifier(word(name)) + (element["type"].map { ":" + $0 } ?? ""))
         return joined([head.joined(separator: " ")] + renderParts(element))
     }
 
@@ -43,7 +43,8 @@ extension ConfigurationText {
 
     /// Renders `property cib-bootstrap-options: …`, with one option per line.
     func renderOptions(_ keyword: String, _ set: XMLElement) -> String {
-        joined(
+        if let reference = set["id-ref"] { return style.keyword(keyword) + " $id-ref=" + quoted(reference) }
+        return joined(
             [style.keyword(keyword) + " " + (set.id ?? "") + ":"] + set.children("rule").map(renderRule)
                 + set.children("nvpair").map(renderPair))
     }
@@ -51,23 +52,25 @@ extension ConfigurationText {
     /// Renders the fencing levels by target, omitting the targets if all nodes have the same levels.
     func renderTopology(_ topology: XMLElement) -> String {
         var targets: [(name: String, levels: [XMLElement])] = []
+        var positions: [String: Int] = [:]
         for level in topology.children("fencing-level") {
             let name = levelTarget(level)
-            if let index = targets.firstIndex(where: { $0.name == name }) {
+            if let index = positions[name] {
                 targets[index].levels.append(level)
             } else {
+                positions[name] = targets.count
                 targets.append((name, [level]))
             }
         }
         let devices = targets.map { target in
             target.levels.sorted { Int($0["index"] ?? "") ?? 0 < Int($1["index"] ?? "") ?? 0 }
-                .compactMap { $0["devices"] }.joined(separator: " ")
+                .compactMap { $0["devices"].map(word) }.joined(separator: " ")
         }
         let keyword = style.keyword("fencing_topology")
         if Set(targets.map(\.name)) == Set(nodeNames.map { $0 + ":" }), Set(devices).count == 1 {
             return keyword + " " + devices[0]
         }
-        return joined([keyword] + zip(targets, devices).map { $0.name + " " + $1 })
+        return joined([keyword] + zip(targets, devices).map { word($0.name) + " " + $1 })
     }
 
     private func levelTarget(_ level: XMLElement) -> String {

@@ -1,4 +1,6 @@
+internal import AccessControl
 package import Agents
+internal import Basics
 internal import CIB
 internal import CIBReading
 package import CRMSyntax
@@ -30,7 +32,7 @@ package struct AgentChecks {
                 ?? (session.options.forces ? AgentReference(.ocf, provider: "heartbeat", type) : nil)
         else {
             throw .noSuchObject(
-                "agent \"\(typed)\" is not installed on this node (searched all ocf providers)",
+                "agent \"\(excerpt(typed))\" is not installed on this node (searched all ocf providers)",
                 advice: suggestion(for: type, among: catalog.types(of: .ocf))
                     ?? "To list the agents, run: \(session.programName) ra list ocf. To use an agent that is not installed here, "
                     + "specify it as CLASS:PROVIDER:TYPE."
@@ -50,6 +52,10 @@ package struct AgentChecks {
             let agent = AgentReference(of: element),
             agent.standard == .ocf || agent.standard == .stonith, session.agents.metadataText(of: agent) == nil
         else { return }
+        if let fault = session.agents.metadataFault(of: agent) {
+            throw CommandFailure(
+                .notInstalled, "\(element.id ?? ""): \(fault)", advice: "To use the agent anyway, use --force.")
+        }
         let known = session.agents.catalog.agents.filter {
             $0.standard == agent.standard && $0.provider == agent.provider
         }
@@ -69,8 +75,10 @@ package struct AgentChecks {
     /// - Parameter isNode: Whether this host is a node, so that its systemd units and alert agents matter.
     func problems(of draft: ConfigurationDraft, isNode: Bool = true) -> [(id: String, message: String)] {
         var problems: [(id: String, message: String)] = []
+        let oldAlerts = Dictionary(
+            grouping: draft.base.configuration.child("alerts")?.children("alert") ?? [], by: \.id)
         for alert in draft.configuration.child("alerts")?.children("alert") ?? [] {
-            let before = draft.base.configuration.child("alerts")?.children("alert").first { $0.id == alert.id }
+            let before = oldAlerts[alert.id]?.first
             if alert["path"] == NoticeRecipient.path {
                 if alert != before {
                     problems += notificationProblems(of: alert, in: draft).map { (alert.id ?? "", $0) }
@@ -102,8 +110,8 @@ package struct AgentChecks {
                 agent.standard == .ocf || agent.standard == .stonith
             else { return }
             guard let metadata = session.agents.metadata(of: agent) else {
-                session.console.warnOnce(
-                    "\(id): cannot check the parameters because agent \(agent) is not installed on this node")
+                let reason = session.agents.metadataFault(of: agent) ?? "agent \(agent) is not installed on this node"
+                session.console.warnOnce("\(id): cannot check the parameters because \(reason)")
                 return
             }
             // Report only the problems that this change introduces.
@@ -184,7 +192,7 @@ private struct ParameterUsers {
         guard element.name == "primitive", !own.isEmpty else { return [] }
         return own.compactMap { value in
             users[[agent.description, value.name, value.value]]?.first { $0 != element.id }.map { other in
-                "\(element.id ?? "") and \(other) both have \(value.name)=\(value.value), "
+                "\(element.id ?? "") and \(other) both have \(value.name)=\(shownValue(value.value, of: value.name)), "
                     + "but \(agent) requires a unique value: stopping one resource would break the other"
             }
         }
@@ -204,9 +212,18 @@ extension AgentMetadata {
         let isFence = agent.standard == .stonith
         let known = parameters.map(\.name)
         var problems: [String] = []
+        // A word without a value may be the rest of a password whose quotes were forgotten.
+        let rest = sets.flatMap { $0.children("nvpair") }.drop { !SecretValues.isSensitive($0["name"] ?? "") }
+            .dropFirst()
+        let unmentionable = Set(rest.filter { $0["value"] == nil }.compactMap { $0["name"] })
         for name in given where !known.contains(name) && !isCommonParameter(name, isFence) {
+            guard !unmentionable.contains(name) else {
+                problems.append(
+                    "\(id): a word after its password is no parameter of \(agent). Put the password in quotes")
+                continue
+            }
             let near = suggestion(for: name, among: known).map { ". " + $0 } ?? ""
-            problems.append("\(id): \(agent) has no parameter \"\(name)\"\(near)")
+            problems.append("\(id): \(agent) has no parameter \"\(Excerpt.of(name))\"\(near)")
         }
         // A template may omit required parameters, because its resources can supply them.
         guard element.name == "primitive" else { return problems }

@@ -31,6 +31,12 @@ extension AgentSource {
         let definitions = [primitive] + [template].compactMap(\.self)
         var warnings = [missingMonitorWarning(of: id, definitions, programName: programName)].compactMap(\.self)
         guard state.isLoaded else {
+            if agent.unitName.contains("@.") {
+                let example = agent.type.replacing("@", with: "@NAME")
+                return warnings + [
+                    "\(id): the unit \(agent.unitName) is a template, which cannot start. Name an instance, as in \(example)."
+                ]
+            }
             let near = state.exists ? nil : suggestion(for: agent.type, among: catalog.types(of: .systemd))
             let problem = state.exists ? "is masked or invalid" : "does not exist"
             return warnings + [

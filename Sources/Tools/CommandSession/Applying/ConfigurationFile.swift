@@ -20,8 +20,18 @@ extension FileProblem {
         self.init(isError: isError, line: line, message: failure.message, advice: failure.advice)
     }
 
+    init(_ failure: TextFailure) {
+        self.init(isError: true, line: failure.line, message: failure.reason, advice: failure.advice)
+    }
+
     static func error(_ message: String, line: Int, advice: String? = nil) -> FileProblem {
         FileProblem(isError: true, line: line, message: message, advice: advice)
+    }
+
+    fileprivate static func tooManyFaults(_ limit: Int, line: Int) -> FileProblem {
+        .error(
+            "the check has ended at its limit of \(limit) faulty statements", line: line,
+            advice: "Correct them, and check the file again.")
     }
 
     static func warning(_ message: String, line: Int, advice: String? = nil) -> FileProblem {
@@ -40,23 +50,28 @@ extension [FileProblem] {
 ///
 /// The file must be complete in itself: it cannot refer to a resource that exists only in the cluster.
 package struct ConfigurationFile {
-    /// The comments that enclose an exported file. If the first is present, the second proves that the file is whole.
-    static let (beginning, end) = ("# Lockstep configuration", "# End of the configuration")
+    /// The comment that ends an exported file, and proves that it is whole.
+    static let end = "# End of the configuration"
 
     /// The file's objects, in place of those of the cluster. Each element has the line number of its statement.
     private(set) var draft: ConfigurationDraft
     private(set) var problems: [FileProblem] = []
+    private(set) var heading: ExportHeading?
     /// The line that defines each object.
     private var lines: [String: Int] = [:]
+    /// The names and IDs of the cluster's nodes.
+    private lazy var knownNodes = Set(
+        (draft.allNodeNames + (draft.configuration.child("nodes")?.children.compactMap(\.id) ?? [])).map {
+            NodeName($0)
+        })
 
     var hasErrors: Bool { problems.contains(where: \.isError) }
 
     /// - Parameter cluster: The CIB that provides the nodes, the schema and the IDs of inner elements, if there is one.
-    init(_ bytes: [UInt8], for cluster: CIBDocument?, _ session: Session) {
+    init(_ text: String, for cluster: CIBDocument?, _ session: Session) {
         draft = ConfigurationDraft(cluster ?? CIBDocument())
         draft.erase()
         draft.configuration.editAll { $0.line = 0 }
-        let text = String(decoding: bytes.trimmingPrefix([0xef, 0xbb, 0xbf]), as: UTF8.self)
         let file = StatementFile(text) { statement throws(CommandFailure) in
             // A build server has no agents.
             if cluster == nil, !session.agents.catalog.agents.contains(where: { $0.provider == "heartbeat" }) {
@@ -64,24 +79,45 @@ package struct ConfigurationFile {
             }
             try AgentChecks(session).resolveAgent(&statement)
         }
-        problems = file.failures.map { FileProblem($0.failure, line: $0.line) }
+        problems = file.failures.prefix(SyntaxLimits.errors).map { FileProblem($0.failure, line: $0.line) }
+        heading = file.heading
+        var faults = file.failures.count
+        guard faults < SyntaxLimits.errors else {
+            problems.append(.tooManyFaults(SyntaxLimits.errors, line: file.failures[SyntaxLimits.errors - 1].line))
+            return
+        }
+        // A text that is past a limit, or of a newer format, has no words.
+        if file.failures.contains(where: \.words.isEmpty) { return }
         checkCompleteness(of: text, isEmpty: file.statements.isEmpty && file.failures.isEmpty)
         let statements = file.statements.filter { accepts($0, inCluster: cluster != nil) }
         for id in file.failures.compactMap({ $0.words.dropFirst().first }) where lines[id] == nil { addStandIn(id) }
         // Existing resources get their old inner IDs first, so that no new resource generates one of those.
         let existing = Set(ConfigurationDraft(draft.base).resourceIDs)
         let isOld = { (loaded: LoadedStatement) in existing.contains(loaded.statement.element.id ?? "") }
-        var index = ObjectIndex(draft)
+        var index = ObjectIndex(draft, expecting: statements)
         for loaded in LoadedStatement.inOrder(statements.filter(isOld) + statements.filter { !isOld($0) }) {
-            add(loaded, inCluster: cluster != nil, &index)
+            if !add(loaded, inCluster: cluster != nil, &index) { faults += 1 }
+            guard faults < SyntaxLimits.errors else {
+                problems.append(.tooManyFaults(faults, line: loaded.line))
+                return
+            }
         }
+        draft.closeGaps()
         verify(hasWatchdog: cluster.map { ConfigurationDraft($0).clusterOption("have-watchdog") == "true" } ?? true)
     }
 
     /// Returns the problems of a file, as far as they can be found without a cluster. It may also be a CIB in XML.
     package static func problems(in bytes: [UInt8], _ session: Session) -> [FileProblem] {
-        guard !isXML(bytes) else { return problems(inXML: bytes) }
-        let file = ConfigurationFile(bytes, for: nil, session)
+        do throws(TextFailure) {
+            switch try TextOrXML(bytes) {
+            case .xml: return problems(inXML: bytes)
+            case .text(let text): return problems(inStatements: text, session)
+            }
+        } catch { return [FileProblem(error)] }
+    }
+
+    private static func problems(inStatements text: String, _ session: Session) -> [FileProblem] {
+        let file = ConfigurationFile(text, for: nil, session)
         let ignored = OperationalState.removed(from: file.draft.configuration).settings.filter { !$0.isInitialValue }
         return (file.problems + file.agentProblems(of: file.draft, isNode: false, session) + ignored.map(\.warning))
             .inFileOrder
@@ -89,7 +125,7 @@ package struct ConfigurationFile {
 
     private static func problems(inXML bytes: [UInt8]) -> [FileProblem] {
         do throws(CIBFailure) {
-            return try CIBDocument(parsing: bytes).verify().map {
+            return try CIBDocument(parsing: bytes).verifyAsFile().map {
                 FileProblem(isError: $0.severity == .error, line: $0.line, message: $0.message)
             }.inFileOrder
         } catch {
@@ -125,7 +161,7 @@ package struct ConfigurationFile {
         let last = (rows.lastIndex { !$0.isEmpty } ?? 0) + 1
         if isEmpty {
             problems.append(.error("the file contains no statements", line: last))
-        } else if rows.contains(where: { $0.hasPrefix(Self.beginning) }), !rows.contains(Self.end) {
+        } else if heading != nil, !rows.contains(Self.end) {
             problems.append(
                 .error(
                     "the file seems to be truncated, because the line \"\(Self.end)\" is missing", line: last,
@@ -144,20 +180,22 @@ package struct ConfigurationFile {
         }
         let name = element.name == "node" ? "node \(element.nodeName)" : element.objectName ?? "fencing_topology"
         if let first = lines[name] {
-            problems.append(.error("\(name) is already defined on line \(first)", line: loaded.line))
+            problems.append(.error("\(excerpt(name)) is already defined on line \(first)", line: loaded.line))
             return false
         }
         lines[name] = loaded.line
         // The scheduler would fence a node that is in the CIB but has never joined.
-        guard inCluster, element.isClusterNode, (try? draft.requireNode(element.nodeName)) == nil else { return true }
+        guard inCluster, element.isClusterNode, !knownNodes.contains(NodeName(element.nodeName)) else { return true }
         problems.append(
             .warning(
-                "\(name) is not in the cluster, so this statement is skipped", line: loaded.line,
+                "\(excerpt(name)) is not in the cluster, so this statement is skipped", line: loaded.line,
                 advice: "To add the node, run: crm cluster invite"))
         return false
     }
 
-    private mutating func add(_ loaded: LoadedStatement, inCluster: Bool, _ index: inout ObjectIndex) {
+    /// Adds a statement to the draft, and returns whether that has succeeded.
+    private mutating func add(_ loaded: LoadedStatement, inCluster: Bool, _ index: inout ObjectIndex) -> Bool {
+        var isAdded = true
         var statement = loaded.statement
         // The file's comments stay in the file, so that editing one does not change the cluster.
         statement.element.comments = []
@@ -170,9 +208,11 @@ package struct ConfigurationFile {
             problems.append(FileProblem(error, line: loaded.line))
             if isResource(statement.element), let id = statement.element.id { addStandIn(id) }
             index = ObjectIndex(draft)
+            isAdded = false
         }
         problems += draft.notes.map { .warning($0, line: loaded.line) }
         draft.notes = []
+        return isAdded
     }
 
     /// Defines a resource in place of a faulty statement, so that references to it cause no further errors.
@@ -195,11 +235,12 @@ package struct ConfigurationFile {
         }
         for _ in 0..<100 {
             guard let document = try? CIBDocument(rest.edited) else { return }
+            var lines: [String: Int32] = [:]
+            rest.configuration.forEachDescendant { if let id = $0.id, lines[id] == nil { lines[id] = $0.line } }
             // Whether the cluster has fencing cannot be told from a file, which may leave it out.
             let general = Set(CIBProblem.fencingProblems(in: rest.configuration).map(\.message))
-            let found = document.verify().filter { !general.contains($0.message) }.map { problem in
-                let element = problem.elementID.flatMap(rest.configuration.firstDescendant(id:))
-                let line = problem.line > 0 ? problem.line : Int(element?.line ?? 0)
+            let found = document.verifyAsFile().filter { !general.contains($0.message) }.map { problem in
+                let line = problem.line > 0 ? problem.line : Int(problem.elementID.flatMap { lines[$0] } ?? 0)
                 return FileProblem(isError: problem.severity == .error, line: line, message: problem.message)
             }
             problems += found
@@ -207,14 +248,6 @@ package struct ConfigurationFile {
             rest.configuration.removeStatements(onLines: faulty.subtracting([0]))
             if rest.configuration == before { return }
         }
-    }
-}
-
-extension ConfigurationStatement {
-    fileprivate mutating func assumeHeartbeatAgent() {
-        guard let typed = unresolvedAgent else { return }
-        (element["class"], element["provider"]) = ("ocf", "heartbeat")
-        (element["type"], unresolvedAgent) = (String(typed.trimmingPrefix("ocf:")), nil)
     }
 }
 

@@ -20,22 +20,11 @@ package struct ExportedConfiguration {
         }
         // Full agent names mean the same on a host without the agents.
         let renderer = ConfigurationText(of: configuration) { _ in false }
-        let objects = orderedObjects(of: configuration).map { object -> (element: XMLElement, text: String) in
-            let text = renderer.render(object)
-            // The schema allows some constraints that the parser refuses, such as a set of one resource.
-            let isReadable = object.section != "constraints" || StatementFile(text) { _ in }.failures.isEmpty
-            return (object.element, isReadable ? text : "xml " + object.element.compact())
-        }
-        // A container that can be written only as XML includes the definitions of its members.
-        var included: Set<String?> = []
-        for (element, text) in objects where text.hasPrefix("xml ") {
-            element.forEachDescendant { if isResource($0), $0.id != element.id { included.insert($0.id) } }
-        }
-        let statements = objects.filter { !isResource($0.element) || !included.contains($0.element.id) }.map(\.text)
-        let heading = ConfigurationFile.beginning + " for \"crm configure apply\". Keep the last line."
-        text = ([heading] + statements + [ConfigurationFile.end]).map { $0 + "\n" }.joined()
+        let objects = orderedObjects(of: configuration)
+        let statements = objects.map { renderer.render($0) }
+        text = ([ExportHeading.text] + statements + [ConfigurationFile.end]).map { $0 + "\n" }.joined()
         interventions = settings.filter(\.isIntervention).map(\.text)
-        passwords = objects.flatMap { element, _ in
+        passwords = objects.map(\.element).flatMap { element in
             element.values(in: "instance_attributes").filter {
                 ($0.name.hasSuffix("passwd") || $0.name.hasSuffix("password")) && $0.value != Secret.placeholder
             }.map { (element.nodeName, $0.name) }

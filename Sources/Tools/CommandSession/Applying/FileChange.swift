@@ -1,4 +1,5 @@
 internal import Agents
+internal import Basics
 package import CIB
 internal import CRMSyntax
 package import ToolSupport
@@ -34,13 +35,18 @@ package struct FileChange {
         }
         old = try session.connection().document()
         new = old
-        guard !isXML(bytes) else {
+        let content: TextOrXML
+        do { content = try TextOrXML(bytes) } catch {
+            problems = [FileProblem(error)]
+            return
+        }
+        guard case .text(let text) = content else {
             let advice = "To convert a saved CIB, run: \(session.programName) --file CIB configure export"
             problems = [.error("expected statements in crm syntax, but found XML", line: 1, advice: advice)]
             return
         }
-        let file = ConfigurationFile(bytes, for: old, session)
-        let merge = FileMerge(file.draft)
+        let file = ConfigurationFile(text, for: old, session)
+        let merge = FileMerge(file.draft, isOfFirstFormat: file.heading?.isOfFirstFormat == true)
         let isLive = try session.connection().isLive
         problems =
             (file.problems + merge.ignored + file.agentProblems(of: merge.draft, isNode: isLive, session))

@@ -23,8 +23,10 @@ struct FileMerge {
     private let live: ConfigurationDraft
     private var identifiers: IDGenerator
 
-    /// - Parameter file: The file's objects in a draft that is based on the cluster's CIB.
-    init(_ file: ConfigurationDraft) {
+    /// - Parameters:
+    ///   - file: The file's objects in a draft that is based on the cluster's CIB.
+    ///   - isOfFirstFormat: As in `ExportHeading`.
+    init(_ file: ConfigurationDraft, isOfFirstFormat: Bool) {
         (draft, live) = (file, ConfigurationDraft(file.base))
         identifiers = IDGenerator(file.configuration)
         let definesFencing = !file.fenceDevices.isEmpty
@@ -38,7 +40,11 @@ struct FileMerge {
             configuration.withChild(name) { mergeOptions(of: &$0, from: old ?? XMLElement(name), definesFencing) }
         }
         configuration.withChild("nodes") { nodes in
-            for index in nodes.children.indices { mergeNode(&nodes.children[index]) }
+            let old = Dictionary(grouping: live.configuration.child("nodes")?.children ?? []) { NodeName($0.nodeName) }
+            for index in nodes.children.indices {
+                let former = old[NodeName(nodes.children[index].nodeName)]?.first
+                mergeNode(&nodes.children[index], from: former)
+            }
         }
         configuration.withChild("resources") { resources in
             let (old, new) = (ResourceTable(live.configuration), ResourceTable(draft.configuration))
@@ -46,7 +52,7 @@ struct FileMerge {
             keepInheritedModes(in: &resources)
         }
         draft.configuration = configuration
-        draft.keepUnchangedObjects()
+        draft.keepUnchangedObjects(isOfFirstFormat: isOfFirstFormat)
     }
 
     /// A file without fence devices leaves them to `crm fencing setup`.
@@ -116,8 +122,8 @@ struct FileMerge {
     }
 
     /// Agents write attributes and utilization of any name, so a file can set these but not remove them.
-    private mutating func mergeNode(_ node: inout XMLElement) {
-        guard let old = live.configuration.child("nodes")?.children.first(where: node.isSameNode) else {
+    private mutating func mergeNode(_ node: inout XMLElement, from old: XMLElement?) {
+        guard let old else {
             let holder = node
             ignored += node.removePlainValues { OperationalState.isValue($0, inSet: $1, of: holder) }
                 .map { OperationalState.setting($0, of: holder).warning }
@@ -195,11 +201,12 @@ struct FileMerge {
             ignored.append(OperationalState.setting(pair, of: old).warning)
         }
         holder.removePlainValues(where: isState)
+        let statedNames = Set(stated.map { [$0.set.name, $0.pair["name"]] })
         var omitted: [String] = []
         for (set, pair) in old.plainValues where !OperationalState.isObject(set) {
             guard let name = pair["name"] else { continue }
             if !isState(name, set.name) {
-                guard !stated.contains(where: { $0.set.name == set.name && $0.pair["name"] == name }),
+                guard !statedNames.contains([set.name, name]),
                     survivesOmission(name, set.name, pair["value"] ?? "")
                 else { continue }
                 omitted.append("\(name)=\(pair["value"] ?? "")")

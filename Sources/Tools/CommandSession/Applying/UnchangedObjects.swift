@@ -6,18 +6,20 @@ extension ConfigurationDraft {
     /// Puts the original back wherever an object was rebuilt from text with the same meaning.
     ///
     /// Tools differ in the IDs that they generate and in the order of values and clauses. None of that is a change.
-    mutating func keepUnchangedObjects() {
+    ///
+    /// - Parameter isOfFirstFormat: Whether the text is an export that omits what the syntax cannot express.
+    mutating func keepUnchangedObjects(isOfFirstFormat: Bool) {
         let renderer = ConfigurationText(of: configuration)
-        func text(_ element: XMLElement, in section: String) -> String {
-            renderer.render(ConfigurationObject(section: section, element: element.normalized))
-        }
         let originals = Dictionary(orderedObjects(of: base.configuration).map { ([$0.section, $0.name], $0.element) }) {
             first, _ in first
         }
         func restored(_ new: XMLElement, in section: String) -> XMLElement {
             var (result, members) = (new, new.children.filter(isResource)[...])
             if let old = originals[[section, new.objectName ?? section]] {
-                if old.name == new.name, text(old, in: section) == text(new, in: section) {
+                let original = ConfigurationObject(section: section, element: old.normalized)
+                if renderer.haveSameMeaning(original.element, new.normalized)
+                    || isOfFirstFormat && renderer.firstFormat(of: original, readsBackAs: new.normalized)
+                {
                     result = old
                 } else if old.hasComments {
                     result.comments = old.comments
@@ -66,7 +68,7 @@ extension XMLElement {
         return copy
     }
 
-    /// A form in which objects with the same meaning are rendered as the same text.
+    /// A form without the differences in the order of values and clauses.
     fileprivate var normalized: XMLElement {
         var copy = withoutEmptySets
         copy.editAll { element in

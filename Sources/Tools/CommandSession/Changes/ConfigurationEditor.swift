@@ -10,6 +10,8 @@ package struct ConfigurationEditor {
     /// What the editor keeps from one call to the next.
     final class State {
         fileprivate var pending: ConfigurationDraft?
+        /// The statements that have been added to `pending` since it was last read.
+        fileprivate var additions: PendingAdditions?
         fileprivate var isBatch = false
         fileprivate var hasUnconfirmedChange = false
         /// The CIB cached for the current command, so that it is read only once and seen consistently.
@@ -28,12 +30,18 @@ package struct ConfigurationEditor {
     }
 
     /// The configuration with the uncommitted changes of a batch, or `nil` if nothing has been edited.
-    package var pending: ConfigurationDraft? { state.pending }
+    package var pending: ConfigurationDraft? {
+        if let result = state.additions.take()?.result { state.pending = result }
+        return state.pending
+    }
     package var hasPendingChanges: Bool { pending?.isChanged == true }
     /// Whether a change was made that `--confirm-within` can roll back.
     package var hasUnconfirmedChange: Bool { state.hasUnconfirmedChange }
 
-    package func discardPending() { state.pending = nil }
+    package func discardPending() {
+        state.pending = nil
+        state.additions = nil
+    }
 
     /// Returns the current configuration, including the uncommitted changes of a batch.
     package func draft() throws(CommandFailure) -> ConfigurationDraft {
@@ -80,6 +88,19 @@ package struct ConfigurationEditor {
         }
     }
 
+    /// Adds the object that a statement defines, in the way of `edit`.
+    package func add(_ statement: ConfigurationStatement, consequences: ImpactNotice) throws(CommandFailure) {
+        guard isBatch else {
+            return try edit(consequences: consequences) { draft throws(CommandFailure) in try draft.add(statement) }
+        }
+        if state.additions == nil { state.additions = PendingAdditions(to: try draft()) }
+        do { try state.additions?.add(statement) } catch {
+            // Unless earlier statements have begun the batch, the next one must see the cluster's latest CIB.
+            _ = pending
+            throw error
+        }
+    }
+
     /// Validates a draft and applies it to the cluster, then waits if `--wait` was given.
     package func commit(
         _ draft: ConfigurationDraft, checks: Bool = true, consequences: ImpactNotice = .none
@@ -108,6 +129,9 @@ package struct ConfigurationEditor {
         guard !plan.operations.isEmpty else {
             try session.connection().acknowledgeRepeatedChange()
             return try session.wait.ifAsked()
+        }
+        do { try CIBLimits.checkSize(of: draft.edited, madeFrom: draft.base.root) } catch {
+            throw CommandFailure(error)
         }
         if checks { try check(draft) }
         try checkChangedAddresses(draft, session)

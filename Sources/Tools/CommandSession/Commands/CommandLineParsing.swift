@@ -31,7 +31,7 @@ package func parseArguments(_ words: some Sequence<String>, for command: Command
 /// `"-o ro"`. A known option is never treated as a value.
 private func isValue(_ word: String, after words: [String], of command: Command) -> Bool {
     guard words.dropLast().last == "set" else { return false }
-    return !(command.options + acceptedGlobalOptions).contains { option in
+    return !(command.options + globalOptions).contains { option in
         word.prefix { $0 != "=" } == "--" + option.long || word == option.short.map { "-\($0)" }
     }
 }
@@ -42,7 +42,7 @@ private func takeLongOption(
     let body = word.dropFirst(2)
     let name = String(body.prefix { $0 != "=" })
     let attached = body.utf8.count > name.utf8.count ? String(body.dropFirst(name.count + 1)) : nil
-    guard let option = (command.options + acceptedGlobalOptions).first(where: { $0.long == name }) else {
+    guard let option = (command.options + globalOptions).first(where: { $0.long == name }) else {
         if command.takesRawWords, attached != nil {
             arguments.words.append(word)
             return

@@ -1,3 +1,4 @@
+internal import Basics
 internal import ToolSupport
 
 /// Runs `body`, prints any error, and returns the exit status.
@@ -9,7 +10,7 @@ package func report(_ session: Session, _ body: () throws -> Void) -> Int32 {
         return end.status
     } catch let failure as CommandFailure {
         let message = (session.servesCrmshScript ? failure.crmshMessage : nil) ?? failure.message
-        for line in message.split(separator: "\n", omittingEmptySubsequences: false) {
+        for line in message.textLines(keepingEmpty: true) {
             session.console.error(String(line))
         }
         if let advice = failure.advice { session.console.hint(advice) }

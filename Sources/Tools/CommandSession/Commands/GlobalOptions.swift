@@ -15,10 +15,6 @@ package let globalOptions: [CommandOption] = [
     CommandOption("help", "h", "Show help for the command"),
 ]
 
-/// The global options together with the undocumented spelling `--colour`, which version 1.0.0 used for `--color`.
-package let acceptedGlobalOptions =
-    globalOptions + [CommandOption("colour", value: "WHEN", choices: colorChoices, "")]
-
 private let colorChoices = ["auto", "always", "never"]
 
 /// The parsed values of the global options.

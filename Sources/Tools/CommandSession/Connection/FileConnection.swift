@@ -8,6 +8,8 @@ package import ToolSupport
 package import XMLTree
 
 /// A CIB file used in place of a cluster. Changes are applied locally and written back immediately.
+///
+/// As in a cluster, `CIBLimits` apply to changes, so a file that exceeds one can still be queried and repaired.
 package final class FileConnection: ClusterConnection {
     private let path: String
     private let origin: CIBOrigin
@@ -61,7 +63,8 @@ package final class FileConnection: ClusterConnection {
     ) throws(CommandFailure) -> CIBVersion {
         var document = try wholeDocument()
         do {
-            try document.apply(CIBChange(operations, expectedVersion: version, subject: subject, origin: origin))
+            document = try document.rehearse(
+                CIBChange(operations, expectedVersion: version, subject: subject, origin: origin))
         } catch {
             throw CommandFailure(error)
         }

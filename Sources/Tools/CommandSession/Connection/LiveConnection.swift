@@ -34,7 +34,7 @@ package final class LiveConnection: ClusterConnection {
 
     package func root() throws(CommandFailure) -> XMLElement {
         let text = try asking { () throws(RequestFailure) in try client.xml() }
-        do { return try XMLElement(parsing: text) } catch { throw CommandFailure(CIBFailure(error)) }
+        do { return try XMLElement(parsingOwn: text) } catch { throw CommandFailure(CIBFailure(error)) }
     }
 
     package func query(xpath: String) throws(CommandFailure) -> [XMLElement] {
@@ -42,7 +42,7 @@ package final class LiveConnection: ClusterConnection {
     }
 
     private func elements(in text: [UInt8]) throws(CommandFailure) -> [XMLElement] {
-        do { return try XMLElement(parsing: text).children } catch {
+        do { return try XMLElement(parsingOwn: text).children } catch {
             throw CommandFailure(.protocolError, "cannot parse the daemon's reply to a query: \(error)")
         }
     }
@@ -50,6 +50,7 @@ package final class LiveConnection: ClusterConnection {
     package func change(
         _ operations: [CIBOperation], expecting version: CIBVersion?
     ) throws(CommandFailure) -> CIBVersion {
+        do { try CIBLimits.checkCharacters(in: operations) } catch { throw CommandFailure(error) }
         let response = try send(.changeCIB(operations, expectedVersion: version))
         guard case .changed(let version, _, _) = response else {
             throw CommandFailure(.protocolError, "the daemon did not report the version of the changed CIB")

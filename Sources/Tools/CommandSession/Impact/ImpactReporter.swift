@@ -121,10 +121,9 @@ package struct ImpactReporter {
         _ operations: [CIBOperation], insteadOf old: CIBDocument, _ notice: ImpactNotice
     ) throws(CommandFailure) {
         guard isEnabled, try session.connection().isLive else { return }
-        var changed = old
         let origin = CIBOrigin(node: "", client: session.programName, user: "", seconds: 0)
         // If the operations are invalid, the cluster reports the error when they are applied.
-        do { try changed.apply(CIBChange(operations, origin: origin)) } catch { return }
+        guard let changed = try? old.rehearse(CIBChange(operations, origin: origin)) else { return }
         try report(changed, insteadOf: old, notice)
     }
 

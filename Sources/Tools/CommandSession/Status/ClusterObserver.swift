@@ -49,7 +49,10 @@ package struct ClusterObserver {
         if try session.connection().isLive {
             root = normalizedCIB(of: document)
         } else {
-            do { root = try CIBDocument.upgradedForm(of: document.root).root } catch { throw CommandFailure(error) }
+            do throws(CIBFailure) {
+                try CIBLimits.checkSize(of: document.root)
+                root = try CIBDocument.upgradedForm(of: document.root).root
+            } catch { throw CommandFailure(error) }
         }
         let now = session.facilities.now()
         var input = SchedulerInput(cib: root, now: now, options: options)

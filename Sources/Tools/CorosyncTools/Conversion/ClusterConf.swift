@@ -4,9 +4,9 @@ internal import XMLTree
 ///
 /// - Source: cluster.conf(5), cman(5), fenced(8), qdisk(5); its schema cluster.rng.
 extension ConvertedConfiguration {
-    static func fromClusterConf(_ text: String) throws(ConversionFailure) -> ConvertedConfiguration {
+    static func fromClusterConf(_ bytes: [UInt8]) throws(ConversionFailure) -> ConvertedConfiguration {
         let root: XMLElement
-        do { root = try XMLElement(parsing: text) } catch { throw ConversionFailure("\(error)") }
+        do { root = try XMLElement(parsing: bytes) } catch { throw ConversionFailure("\(error)") }
         guard root.name == "cluster" else {
             throw ConversionFailure("this is not a cluster.conf: the root element is <\(root.name)>, not <cluster>")
         }

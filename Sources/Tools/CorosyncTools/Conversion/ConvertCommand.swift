@@ -30,10 +30,10 @@ package func runConvertCommand(arguments: [String]) -> Int32 {
         }
     }
     guard let input else { return complain(64, "expected a cluster.conf or ha.cf file; see lockstep convert --help") }
-    let text: String
-    do { text = try File.readText(input, limit: 16 << 20) } catch { return complain(66, "\(input): \(error.reason)") }
+    let bytes: [UInt8]
+    do { bytes = try readFile(input, limit: 16 << 20) } catch { return complain(error.code.rawValue, error.message) }
     let converted: ConvertedConfiguration
-    do throws(ConversionFailure) { converted = try ConvertedConfiguration(converting: text) } catch {
+    do throws(ConversionFailure) { converted = try ConvertedConfiguration(converting: bytes) } catch {
         return complain(65, "\(input): \(error)")
     }
     for note in converted.notes { tell("\(input): \(note)") }

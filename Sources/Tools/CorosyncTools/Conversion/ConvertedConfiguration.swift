@@ -1,3 +1,5 @@
+internal import Basics
+
 /// A corosync.conf(5) converted from a legacy cluster configuration, with notes on the settings that have no
 /// equivalent.
 package struct ConvertedConfiguration: Sendable, Equatable {
@@ -76,8 +78,13 @@ package struct ConversionFailure: Error, Sendable, Equatable, CustomStringConver
 }
 
 extension ConvertedConfiguration {
-    /// Converts a cluster.conf(5) or an ha.cf. The first non-blank character determines the format.
-    package init(converting text: String) throws(ConversionFailure) {
-        self = text.first { !$0.isWhitespace } == "<" ? try .fromClusterConf(text) : try .fromHeartbeat(text)
+    /// Converts a cluster.conf(5) or an ha.cf.
+    package init(converting bytes: [UInt8]) throws(ConversionFailure) {
+        let content: TextOrXML
+        do { content = try TextOrXML(bytes) } catch { throw ConversionFailure(error.description) }
+        switch content {
+        case .xml: self = try .fromClusterConf(bytes)
+        case .text(let text): self = try .fromHeartbeat(text)
+        }
     }
 }

@@ -1,3 +1,5 @@
+internal import Basics
+
 /// Converts Heartbeat's ha.cf.
 ///
 /// - Source: the comments of Heartbeat 3's example ha.cf and its manual page.
@@ -11,7 +13,10 @@ extension ConvertedConfiguration {
             number += 1
             let line = raw.prefix { $0 != "#" }
             let words = line.split(whereSeparator: \.isWhitespace).map { cleaned(String($0)) }
-            guard let directive = words.first else { continue }
+            guard let directive = words.first?.lowercased() else { continue }
+            if let cause = words.joined().unicodeScalars.compactMap(\.lookalikeName).first {
+                throw ConversionFailure("line \(number) contains \(cause); type it again with plain characters")
+            }
             let values = Array(words.dropFirst())
             switch directive {
             case "bcast", "serial": networks.formUnion(values)

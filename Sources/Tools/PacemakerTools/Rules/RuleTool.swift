@@ -76,13 +76,14 @@ private struct RuleTool {
     private mutating func readCIB() throws(Refusal) -> XMLElement {
         switch arguments.value("xml-text") {
         case "-":
-            guard let bytes = host.read("-"), let cib = try? XMLElement(parsing: bytes) else {
-                throw Refusal(code: .dataError, message: "Couldn't parse input from STDIN\n")
+            do { return try XMLElement(parsing: host.read("-")) } catch {
+                let reason = (error as? CommandFailure).map { "\($0)\n" } ?? ""
+                throw Refusal(code: .dataError, message: "Couldn't parse input from STDIN\n" + reason)
             }
-            return cib
         case let text?:
             guard let cib = try? XMLElement(parsing: text) else {
-                throw Refusal(code: .dataError, message: "Couldn't parse input string: \(text)\n")
+                throw Refusal(
+                    code: .dataError, message: "Couldn't parse input string: \(text.textLines().first ?? "")\n")
             }
             return cib
         case nil:

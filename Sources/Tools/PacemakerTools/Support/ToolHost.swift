@@ -9,8 +9,8 @@ package struct ToolHost {
     var console: Console
     /// Writes a whole file and returns whether that succeeded.
     package var save: (_ text: String, _ path: String) -> Bool
-    /// Reads a whole file, or standard input for `-`. Returns `nil` on failure.
-    package var read: (_ path: String) -> [UInt8]?
+    /// Reads a whole file, or standard input for `-`, and decompresses it if necessary.
+    var read: (_ path: String) throws(CommandFailure) -> [UInt8]
     /// Fetches the cluster's CIB, or the file that replaces it.
     package var clusterCIB: () -> Result<[UInt8], ToolCIBFailure>
     /// Returns the seconds since the epoch, and the local UTC offset in seconds.
@@ -49,7 +49,7 @@ extension ToolHost {
         ToolHost(
             program: processArguments().first ?? "", console: .plain(),
             save: { text, path in (try? File.write(Array(text.utf8), to: path)) != nil },
-            read: { try? File.input($0).readAll() }, clusterCIB: clusterCIB,
+            read: readDecompressedFile, clusterCIB: clusterCIB,
             clock: {
                 var now = time(nil)
                 var local = tm()

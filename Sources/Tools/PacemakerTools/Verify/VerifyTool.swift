@@ -1,4 +1,3 @@
-internal import BZip2
 internal import Basics
 internal import CIB
 internal import Scheduler
@@ -80,10 +79,7 @@ private struct VerifyTool {
             }
         }
         if let path = arguments.value("xml-file") {
-            guard let bytes = host.read(path).flatMap(decompressed), bytes.contains(UInt8(ascii: "<")) else {
-                throw Refusal(code: .failure, message: "Couldn't parse input file: \(path)")
-            }
-            return (try parse(bytes, path), path)
+            return (try parse(read(path, or: "Couldn't parse input file: \(path)"), path), path)
         }
         if let text = arguments.value("xml-text") {
             guard !text.isEmpty else { throw Refusal(code: .failure, message: "Couldn't parse input string: ") }
@@ -93,15 +89,17 @@ private struct VerifyTool {
             throw Refusal(
                 code: .failure, message: "No configuration source specified.  Use --help for usage information.")
         }
-        guard let bytes = host.read("-"), bytes.contains(UInt8(ascii: "<")) else {
-            throw Refusal(code: .failure, message: "Couldn't parse input from STDIN.")
-        }
-        return (try parse(bytes, ""), "")
+        return (try parse(read("-", or: "Couldn't parse input from STDIN."), ""), "")
     }
 
-    /// Decompresses the file if it is bzip2-compressed, as `pe-input-*.bz2` files are. Returns `nil` if it is corrupt.
-    private func decompressed(_ bytes: [UInt8]) -> [UInt8]? {
-        isBZip2(bytes) ? try? decompressBZip2(bytes, limit: XMLLimits.documentSize) : bytes
+    /// Returns the content of an XML file. `complaint` is Pacemaker's message for any other file.
+    private func read(_ path: String, or complaint: String) throws(Refusal) -> [UInt8] {
+        let bytes: [UInt8]
+        do { bytes = try host.read(path) } catch {
+            throw Refusal(code: .failure, message: complaint + (error.code == .noInput ? "" : "\n\(error)"))
+        }
+        guard (try? TextOrXML(bytes))?.isXML == true else { throw Refusal(code: .failure, message: complaint) }
+        return bytes
     }
 
     private func parse(_ bytes: [UInt8], _ place: String) throws(Refusal) -> XMLElement? {
@@ -118,6 +116,12 @@ private struct VerifyTool {
     // MARK: - Checking
 
     private func checkConfiguration(_ root: XMLElement, _ place: String) -> Verdict {
+        if !arguments.has("live-check") {
+            do { try CIBLimits.check(cib: root, asOneChange: true) } catch {
+                report(position(place, error.line) + error.message)
+                return .faulty
+            }
+        }
         if let failure = schemaFailure(root) {
             if !failure.message.isEmpty {
                 report(position(place, failure.line) + failure.message)

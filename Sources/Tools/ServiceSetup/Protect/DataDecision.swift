@@ -48,7 +48,7 @@ struct DataDecision {
         if let storageAdvice { console.printLines(storageAdvice) }
         while true {
             console.write("Type \(list(choices.map(\.policy.rawValue), last: "or")), or press Enter to cancel: ")
-            guard let answer = console.readLine().map(trimmed), !answer.isEmpty else {
+            guard let answer = try console.readLine().map(trimmed), !answer.isEmpty else {
                 throw CommandFailure(.failure, "nothing was changed")
             }
             if let choice = choices.first(where: { $0.policy == DataPolicy(word: answer) }) { return choice.policy }

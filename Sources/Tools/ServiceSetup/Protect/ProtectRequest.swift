@@ -240,7 +240,7 @@ struct ProtectRequest {
         let word = text.prefix { $0 != " " }
         let target =
             word.contains("/") ? text : findProgram(String(word)).map { $0 + text.dropFirst(word.count) } ?? text
-        guard HealthCheck.Target(target) != nil, option == "check" || !target.contains("\n") else {
+        guard HealthCheck.Target(target) != nil, option == "check" || !target.hasLineEnd else {
             throw .usage("protect: invalid value \"\(text)\" for --\(option), expected \(HealthCheck.Target.forms)")
         }
         return target

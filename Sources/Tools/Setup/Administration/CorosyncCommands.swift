@@ -29,7 +29,7 @@ package let corosyncLevel = CommandLevel(
             try session.run(["corosync-cfgtool", "-R"])
         },
         Command("show", "Print corosync.conf") { session, _ in
-            session.console.write(String(decoding: try readFile(configurationFile(session)), as: UTF8.self))
+            session.console.write(try readCorosyncFile(configurationFile(session)))
         },
         linkCommand,
         Command(
@@ -43,7 +43,7 @@ package let corosyncLevel = CommandLevel(
                 throw CommandFailure.usage("corosync get: no key specified, such as totem.token")
             }
             let path = configurationFile(session)
-            let text = String(decoding: try readFile(path), as: UTF8.self)
+            let text = try readCorosyncFile(path)
             for value in ClusterSettings.values(of: key, in: text) { session.console.print(value) }
         },
         Command("edit", "Edit corosync.conf in $EDITOR") { session, _ in
@@ -67,7 +67,7 @@ package let corosyncLevel = CommandLevel(
                 throw CommandFailure.usage("corosync set: expected KEY VALUE, such as totem.token 5000")
             }
             let path = configurationFile(session)
-            let text = String(decoding: try readFile(path), as: UTF8.self)
+            let text = try readCorosyncFile(path)
             let changed: String
             do throws(ClusterFileFailure) {
                 changed = try ClusterSettings.text(text, file: path, setting: key, to: value, index: index)

@@ -18,7 +18,7 @@ struct FencingAnswers: Sendable, Equatable {
             if let pair = splitPair(word) {
                 if let colon = pair.name.firstIndex(of: ":"), !nodes.contains(String(pair.name[..<colon])) {
                     throw .usage(
-                        "\"\(word)\": \(pair.name[..<colon]) is not a node that needs a fence device",
+                        "\"\(pair.name)\": \(pair.name[..<colon]) is not a node that needs a fence device",
                         advice: "Nodes without a fence device: \(list(nodes, last: "and")).")
                 }
                 guard values.updateValue(pair.value, forKey: pair.name) == nil else {
@@ -193,14 +193,14 @@ struct FenceDeviceDialog {
     private func ask(_ text: String, usual: String?) throws(CommandFailure) -> String? {
         guard console.isTerminal else { return nil }
         console.write(text + (usual.map { " [\($0)]" } ?? "") + ": ")
-        guard let line = console.readLine() else { throw CommandFailure(.failure, "nothing was changed") }
+        guard let line = try console.readLine() else { throw CommandFailure(.failure, "nothing was changed") }
         let answer = trimmed(line)
         return answer.isEmpty ? usual : answer
     }
 
     private func promptForSecret(_ text: String, isAsked: Bool) throws(CommandFailure) -> String? {
         guard console.isTerminal || isAsked else { return nil }
-        let answer = console.readSecret(prompt: text + ": ") ?? ""
+        let answer = try console.readSecret(prompt: text + ": ") ?? ""
         return answer.isEmpty ? nil : answer
     }
 

@@ -89,7 +89,7 @@ private func setUpDevices(_ session: Session, _ arguments: Arguments) throws {
     try dialog.chooseAgent()
     if dialog.answers.agent == "witness" {
         session.console.write("Witness host or directory: ")
-        return try setUpWitness([trimmed(session.console.readLine() ?? "")], session, arguments)
+        return try setUpWitness([trimmed(try session.console.readLine() ?? "")], session, arguments)
     }
     let devices = try dialog.devices().map { try SBDTimeouts.added(to: $0, session) }
     var plan = try FencingPlan(
@@ -98,6 +98,13 @@ private func setUpDevices(_ session: Session, _ arguments: Arguments) throws {
         return session.console.note(
             "every node already has this fence device, so nothing was changed. To change a parameter, use "
                 + "\"\(session.programName) resource param\" or \"\(session.programName) resource secret\"")
+    }
+    for device in plan.devices {
+        for parameter in device.parameters where device.secrets.contains(parameter.name) {
+            try requireStorableSecret(
+                parameter.value, named: "fencing setup: the value of \(parameter.name)", isForFenceDevice: true, session
+            )
+        }
     }
     var slowest = Duration.zero
     for device in plan.devices { slowest = max(slowest, try dialog.check(device)) }

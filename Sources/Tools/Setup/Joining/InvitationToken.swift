@@ -1,3 +1,4 @@
+internal import Basics
 internal import ToolSupport
 internal import XMLTree
 
@@ -8,8 +9,6 @@ internal import XMLTree
 struct InvitationToken: Sendable, Equatable {
     /// The port on which a node waits for joining hosts, unless it is in use.
     static let standardPort: UInt16 = 7632
-    /// The port of a token that names none. Version 1.0.0 listened on it, but it belongs to pcsd.
-    private static let impliedPort: UInt16 = 2224
     /// The number of characters in a secret. At 5 bits each, they hold 120 random bits.
     static let secretLength = 24
     private static let groupLength = 5
@@ -31,7 +30,7 @@ extension InvitationToken {
     /// digest, so it contains no part of the secret.
     static func name(of secret: String) -> String { String(md5Digest(of: Array(secret.utf8)).prefix(8)) }
 
-    /// The token as it is passed to `crm cluster join`. It always names the port, so that every release reads it alike.
+    /// The token as it is passed to `crm cluster join`.
     var text: String {
         let letters = Array(secret + (Self.checkCharacter(of: secret).map(String.init) ?? ""))
         let groups = stride(from: 0, to: letters.count, by: Self.groupLength).map {
@@ -43,15 +42,20 @@ extension InvitationToken {
 
     /// Parses a token of the form `SECRET@ADDRESS[:PORT]`.
     ///
-    /// - Throws: `.usage` with the reason why the token is invalid.
-    init(reading text: String) throws(CommandFailure) {
+    /// - Throws: `.usage` with the reason why the token is invalid. It does not repeat the token, which may be nearly right.
+    init(reading pasted: String) throws(CommandFailure) {
+        let text = trimmed(pasted)
         func wrong(_ reason: String) -> CommandFailure {
             .usage(
-                "\"\(text)\" is not a valid invitation token: \(reason)",
+                "this is not a valid invitation token: \(reason)",
                 advice: "Copy the entire command that \"crm cluster invite\" prints on a cluster node.")
         }
+        if let quote = text.unicodeScalars.first(where: { $0.isCurlyQuote || $0 == "\"" || $0 == "'" }) {
+            throw wrong("it contains \(quote.lookalikeName ?? "a quote")")
+        }
         guard let at = text.firstIndex(of: "@") else { throw wrong("expected SECRET@ADDRESS") }
-        let typed = text[..<at].lowercased().filter { $0 != "-" }.map { Self.lookalikes[$0] ?? $0 }
+        let typed = text[..<at].lowercased().unicodeScalars.filter { $0 != "-" && !$0.isTypographicDash && !$0.isBlank }
+            .map { Self.lookalikes[Character($0)] ?? Character($0) }
         guard typed.count == Self.secretLength + 1 else {
             throw wrong("the secret has \(typed.count) characters instead of \(Self.secretLength + 1)")
         }
@@ -73,9 +77,9 @@ extension InvitationToken {
     private static func port(
         _ text: Substring, _ wrong: (String) -> CommandFailure
     ) throws(CommandFailure) -> UInt16 {
-        if text.isEmpty { return impliedPort }
+        if text.isEmpty { return standardPort }
         guard text.first == ":", let port = UInt16(text.dropFirst()), port > 0 else {
-            throw wrong("\"\(text)\" is not a valid port")
+            throw wrong("what follows the address is not a valid port")
         }
         return port
     }

@@ -21,7 +21,7 @@ let joinCommand = Command(
     ] + addressOptions + sshAgentOptions + unsupportedOptions.map(\.option)
 ) { session, arguments in
     try arguments.refuse(unsupportedOptions, of: "join")
-    let typed = arguments.word(0) == "-" ? session.console.readSecret(prompt: "Token: ") ?? "" : arguments.word(0)
+    let typed = try arguments.word(0) == "-" ? session.console.readSecret(prompt: "Token: ") ?? "" : arguments.word(0)
     if let typed { hideFromProcessList(typed) }
     // If an interrupted attempt already installed the files, only the daemon remains to be started.
     if let word = typed, let token = try? InvitationToken(reading: word),

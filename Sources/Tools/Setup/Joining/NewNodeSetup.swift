@@ -35,7 +35,7 @@ struct NewNodeSetup {
         }
         let file = directory.configuration
         guard fileExists(file) else { return }
-        let text = String(decoding: try readFile(file), as: UTF8.self)
+        let text = try readCorosyncFile(file)
         let settings = try? ClusterSettings.parse(text, file: file).settings
         let addresses = settings?.nodes.flatMap(\.addresses).map(\.address) ?? []
         // Debian's corosync package ships an example configuration, which is not a real cluster.

@@ -37,6 +37,7 @@ struct MigrationNode: ProcedureNode {
             [ ! -e \(Self.recordFile) ] || cat \(Self.recordFile)
             """, to: "read the state of the cluster services"
         ).split(separator: "\n", maxSplits: 2).map(String.init)
+        if lines.count == 3 { try requireReadable(record: lines[2], at: Self.recordFile) }
         let record = lines.count == 3 ? MigrationRecord(parsing: lines[2]) : nil
         guard lines.count == 2 || record != nil else {
             throw CommandFailure(

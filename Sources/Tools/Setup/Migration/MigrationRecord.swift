@@ -1,3 +1,4 @@
+internal import Basics
 internal import CIB
 internal import XMLTree
 
@@ -25,6 +26,7 @@ struct MigrationRecord: Equatable {
 
     var xml: XMLElement {
         var root = XMLElement("migration", ["serial": String(serial), "origin": origin.rawValue])
+        root[StoredFormat.key] = String(StoredFormat.procedureRecord.version)
         root["maintenance-mode"] = maintenanceMode
         root.children = nodes.map { node in
             let companions = node.companions.joined(separator: " ")

@@ -70,7 +70,7 @@ struct ObservedCIB {
         }
         if status.controller == nil || !status.summary.isQuorate { return "the cluster has no DC or no quorum" }
         if let busy = status.instances.first(where: { $0.pending != nil }) { return "\(busy.id) is busy" }
-        // A DC that runs 1.0.0 never verifies what a node has reported, and a newer one is busy until it has.
+        // The DC is busy until it has verified what a node has reported.
         let probe = schedule(input).graph.actions.first {
             $0.operationKey.hasSuffix("_monitor_0") && $0[UnverifiedHistory.probeAttribute] == nil
         }

@@ -4,6 +4,7 @@ internal import CorosyncConf
 internal import JSONText
 internal import Linux
 internal import ToolSupport
+internal import XMLTree
 
 /// A node in a resumable procedure that spans the cluster. Only one command at a time can change the node.
 protocol ProcedureNode {
@@ -19,6 +20,14 @@ protocol ProcedureNode {
 }
 
 extension ProcedureNode {
+    /// Throws if a later release has written the record of the procedure's progress on this node.
+    func requireReadable(record text: String, at path: String) throws(CommandFailure) {
+        let stated = (try? XMLElement(parsing: text))?[StoredFormat.key]
+        do { try StoredFormat.procedureRecord.requireReadable(stated, of: "\(path) on \(name)") } catch {
+            throw CommandFailure(error)
+        }
+    }
+
     var name: String { host.name }
 
     /// Returns the nodes in corosync.conf, and the one on which the command runs.

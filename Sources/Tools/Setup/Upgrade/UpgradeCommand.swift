@@ -1,6 +1,8 @@
+internal import APIMessages
 internal import CommandSession
 internal import CorosyncConf
 internal import Glibc
+internal import StateStorage
 internal import ToolSupport
 
 let upgradeCommand = Command(
@@ -106,6 +108,7 @@ private func start(
             .unsafe, "a migration is unfinished", advice: "To finish it, run: lockstep cluster migrate")
     }
     let health = try cluster.health()
+    try requirePreviousRelease(health.activity)
     let (includesLocal, others) = try NodeControl(session).select(arguments.words)
     var record = UpgradeRecord(pending: others.uniqued + (includesLocal ? [cluster.local.name] : []))
     (record.plan, record.acceptedFailures) = (plan, health.failures)
@@ -134,6 +137,19 @@ private func start(
     console.print("If this command is interrupted, run on any node: lockstep cluster upgrade --resume")
     var upgrade = RollingUpgrade(record, of: cluster, console)
     try upgrade.run()
+}
+
+/// Throws if the new daemons could not join the running ones.
+private func requirePreviousRelease(_ activity: NodeStatus) throws(CommandFailure) {
+    let files = NodeDirectory.system
+    guard
+        activity.protocolVersion ?? .max < RunningRelease.oldestProtocol
+            || RunningRelease.isTooOld(lock: files.lock, runDirectory: files.run, journal: files.runningActions)
+    else { return }
+    throw CommandFailure(
+        .unsafe, RunningRelease.problem + "; nothing was changed",
+        advice: "To upgrade while the services keep running, stop all daemons at once:\n"
+            + RunningRelease.steps.map { "  " + $0 }.joined(separator: "\n"))
 }
 
 /// Prints the findings of all checks, and throws unless the upgrade may start.

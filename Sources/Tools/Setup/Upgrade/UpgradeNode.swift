@@ -30,6 +30,7 @@ struct UpgradeNode: ProcedureNode {
             "for file in \(Self.recordFile) \(Self.lastRecordFile); do [ ! -e $file ] || exec cat $file; done",
             to: "read \(Self.recordFile)")
         if text.isEmpty { return nil }
+        try requireReadable(record: text, at: Self.recordFile)
         if let record = UpgradeRecord(parsing: text) { return record }
         throw CommandFailure(
             .dataError, "\(Self.recordFile) on \(name) is damaged, or root's login scripts there print text",

@@ -1,3 +1,4 @@
+internal import Basics
 internal import CIB
 internal import XMLTree
 
@@ -78,6 +79,7 @@ struct UpgradeRecord: Equatable {
                 "reboot": String(plan.reboots), "force": String(plan.forces), "boot": incarnation?.boot,
                 "daemon": incarnation?.daemon,
             ])
+        root[StoredFormat.key] = String(StoredFormat.procedureRecord.version)
         root.children = pending.map { XMLElement("pending", ["id": $0]) }
         root.children += acceptedFailures.map { XMLElement("failure", ["id": $0]) }
         if let original { root.children.append(XMLElement("original", children: [original.root])) }

@@ -30,7 +30,7 @@ struct WitnessSetup {
         isResumed = local.settings.witness != nil
         guard case .server = location else { return }
         guard isNew else {
-            key = String(decoding: try readFile(local.directory.witnessKey).prefix(64), as: UTF8.self)
+            key = String(trimmed(try readTextFile(local.directory.witnessKey)).prefix(64))
             return
         }
         key = HexText.text(randomBytes(32))

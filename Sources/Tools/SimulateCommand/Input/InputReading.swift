@@ -1,9 +1,8 @@
 internal import APIClient
-internal import BZip2
+internal import Basics
 internal import CIB
 internal import CorosyncConf
 internal import Glibc
-internal import Linux
 internal import ToolSupport
 internal import XMLTree
 
@@ -25,13 +24,14 @@ func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElem
     guard document.name == "cib" else {
         throw InputFailure(
             message: "Could not read input XML: \(place): line \(document.line): expected a cib element, found "
-                + document.name, exit: .dataError)
+                + Excerpt.of(document.name), exit: .dataError)
     }
     if document.child("status") == nil { document.children.append(XMLElement("status")) }
     if case .unknown(let name) = DeclaredSchema(document) {
-        throw InputFailure(message: "\(place): unknown schema \"\(name)\"", exit: .configuration)
+        throw InputFailure(message: "\(place): unknown schema \"\(Excerpt.of(name))\"", exit: .configuration)
     }
     do throws(CIBFailure) {
+        if source.path != nil { try CIBLimits.check(cib: document) }
         var (root, warnings) = try CIBDocument.readableForm(of: document)
         do throws(CIBFailure) {
             warnings += try CIBDocument(root).validate().map(\.message)
@@ -41,7 +41,7 @@ func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElem
             root = restated
         }
         warnings += try CIBDocument.upgradedForm(of: root).warnings
-        for warning in warnings { complain(warning) }
+        for warning in warnings { complain(Excerpt.ofMessage(warning)) }
         return root
     } catch {
         throw InputFailure(message: "\(place): \(error)", exit: .configuration)
@@ -69,21 +69,8 @@ extension SimulateOptions.Source {
 
 private func readBytes(_ source: SimulateOptions.Source) throws(InputFailure) -> (place: String, bytes: [UInt8]) {
     guard let path = source.path else { return ("the running cluster", try readLive()) }
-    let place = path == "-" ? "standard input" : path
-    let bytes: [UInt8]
-    do throws(SystemCallFailure) {
-        bytes = try File.input(path).readAll()
-    } catch {
-        throw InputFailure(message: "Could not read input XML: \(place): \(error.reason)", exit: .dataError)
-    }
-    return (place, isBZip2(bytes) ? try decompress(bytes, place) : bytes)
-}
-
-private func decompress(_ bytes: [UInt8], _ place: String) throws(InputFailure) -> [UInt8] {
-    do throws(BZip2Failure) {
-        return try decompressBZip2(bytes, limit: XMLLimits.documentSize)
-    } catch {
-        throw InputFailure(message: "Could not read input XML: \(place): \(error)", exit: .dataError)
+    do { return (inputName(path), try readDecompressedFile(path)) } catch {
+        throw InputFailure(message: "Could not read input XML: \(error)", exit: .dataError)
     }
 }
 

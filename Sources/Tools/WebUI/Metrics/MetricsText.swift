@@ -1,3 +1,5 @@
+internal import Basics
+
 /// Writes metrics in the common subset of the Prometheus text format and OpenMetrics 1.0.
 struct MetricsText {
     typealias Labels = KeyValuePairs<String, String>
@@ -48,13 +50,6 @@ struct MetricsText {
     }
 
     private static func escaped(_ text: String) -> String {
-        text.reduce(into: "") { result, character in
-            switch character {
-            case "\\": result += "\\\\"
-            case "\"": result += "\\\""
-            case "\n": result += "\\n"
-            default: result.append(character)
-            }
-        }
+        text.escaping(["\\": "\\\\", "\"": "\\\"", "\n": "\\n"])
     }
 }

@@ -11,6 +11,8 @@ package protocol AgentSource: AnyObject {
     func isInstalled(_ agent: AgentReference) -> Bool
     /// Returns the agent's metadata as raw XML.
     func metadataText(of agent: AgentReference) -> String?
+    /// Returns which limit the agent's metadata has exceeded when it was last read, if any.
+    func metadataFault(of agent: AgentReference) -> String?
     /// Returns what systemd says about an agent's unit, or `nil` if the agent is not a unit or systemd cannot be asked.
     func unit(of agent: AgentReference) -> UnitState?
     /// Returns the text of an OCF or fence agent's program, or `nil` if it cannot be read.
@@ -30,6 +32,8 @@ package protocol AgentSource: AnyObject {
 
 extension AgentSource {
     package func unit(of agent: AgentReference) -> UnitState? { nil }
+
+    package func metadataFault(of agent: AgentReference) -> String? { nil }
 
     /// Returns whether the agent supports `trace_ra`, or `nil` if it is not installed.
     package func writesTraces(_ agent: AgentReference) -> Bool? {

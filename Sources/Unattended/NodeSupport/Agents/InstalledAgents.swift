@@ -3,11 +3,15 @@ internal import CorosyncConf
 internal import Glibc
 internal import Linux
 package import ResourceHost
+internal import XMLTree
 
 /// The agents installed on this node. Their metadata is obtained by running them.
 package final class InstalledAgents: AgentSource {
     private let directories: AgentDirectories
     private var known: [AgentReference: AgentMetadata?] = [:]
+    /// What each agent has printed as its metadata, so that it is run once and not for each resource.
+    private var printed: [AgentReference: String?] = [:]
+    private var faults: [AgentReference: String] = [:]
     /// The list of installed agents. It is loaded lazily, because most commands do not need it.
     package private(set) lazy var catalog = readCatalog()
 
@@ -22,8 +26,8 @@ package final class InstalledAgents: AgentSource {
         let own = parents.map { $0 + "/resource-agents" }.first { fileExists($0 + "/lockstep") }
         var directories = AgentDirectories(ownDirectory: own)
         let file = NodeDirectory(root: root).configuration
-        if let text = try? readFile(file),
-            let configured = try? ClusterSettings.parse(String(decoding: text, as: UTF8.self), file: file).settings
+        if let text = try? readCorosyncFile(file),
+            let configured = try? ClusterSettings.parse(text, file: file).settings
                 .lockstep
         {
             directories = AgentDirectories(
@@ -42,10 +46,19 @@ package final class InstalledAgents: AgentSource {
 
     package func metadata(of agent: AgentReference) -> AgentMetadata? {
         if let metadata = known[agent] { return metadata }
-        let metadata = metadataText(of: agent).flatMap { try? AgentMetadata(parsing: $0) }
+        var metadata: AgentMetadata?
+        do throws(XMLFailure) {
+            if let text = metadataText(of: agent) { metadata = try AgentMetadata(parsing: text) }
+        } catch {
+            if error.code == .limitExceeded {
+                faults[agent] = "the metadata of agent \(agent) cannot be read: \(error)"
+            }
+        }
         known[agent] = metadata
         return metadata
     }
+
+    package func metadataFault(of agent: AgentReference) -> String? { faults[agent] }
 
     package func isInstalled(_ agent: AgentReference) -> Bool {
         guard resolved(agent) == .lsb else { return path(of: agent) != nil }
@@ -110,10 +123,26 @@ package final class InstalledAgents: AgentSource {
             return isUnit || isScript ? serviceMetadata(of: agent, isUnit: isUnit, state) : nil
         }
         guard let path = path(of: agent) else { return agent == .remoteConnection ? remoteConnectionMetadata : nil }
+        if let text = printed[agent] { return text }
+        let text = runForMetadata(agent, at: path)
+        printed[agent] = .some(text)
+        return text
+    }
+
+    private func runForMetadata(_ agent: AgentReference, at path: String) -> String? {
         let plugin = agent.fenceProgram?.plugin.map { ["--plugin=" + $0] } ?? []
         let arguments = agent.standard == .stonith ? ["-o", "metadata"] + plugin : ["meta-data"]
-        return runProgram(path, arguments, environment: environment(agent, "meta-data"), limit: .seconds(10)).map {
-            String(decoding: $0.text, as: UTF8.self)
+        var child = Subprocess(path, arguments, environment: environment(agent, "meta-data"))
+        child.input = .null
+        child.errorOutput = .null
+        do throws(SystemCallFailure) {
+            return String(decoding: try child.capture(timeout: .seconds(10), limit: 1 << 20).output, as: UTF8.self)
+        } catch {
+            if error.code == EFBIG { faults[agent] = "the metadata of agent \(agent) exceeds the limit of 1 MiB" }
+            if error.code == ETIMEDOUT {
+                faults[agent] = "agent \(agent) did not print its metadata within the limit of 10 s"
+            }
+            return nil
         }
     }
 
@@ -127,13 +156,12 @@ package final class InstalledAgents: AgentSource {
                 agent, action, variables: name + parameters.map { (name: "OCF_RESKEY_" + $0.name, value: $0.value) })
         }
         guard let path = path(of: agent) else { return nil }
-        // Fence agents read one option per line. The `pcmk_` options are for the cluster, not the agent.
+        // The `pcmk_` options are for the cluster, not the agent.
         let plugin = agent.fenceProgram?.plugin.map { [(name: "plugin", value: $0)] } ?? []
         let options = [(name: "action", value: action)] + plugin + parameters.filter { !$0.name.hasPrefix("pcmk_") }
-        let lines = options.map { "\($0.name)=\($0.value)\n" }.joined()
         return runProgram(
             path, [], environment: environment(agent, action) + ["PCMK_service=pacemaker-fenced"],
-            input: Array(lines.utf8), limit: .seconds(60),
+            input: fenceAgentInput(options.map { ($0.name, $0.value) }), limit: .seconds(60),
             includesStandardError: true)
     }
 

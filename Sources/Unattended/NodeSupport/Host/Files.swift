@@ -1,13 +1,34 @@
+package import Basics
 internal import Glibc
 internal import Linux
 
 /// Reads a whole file, or standard input if `path` is `-`.
 ///
-/// - Throws: `.noInput` with the path and reason, or `.dataError` if the file is larger than 256 MiB.
-package func readFile(_ path: String) throws(CommandFailure) -> [UInt8] {
-    do { return try File.input(path).readAll(limit: 256 << 20) } catch {
+/// - Throws: `.noInput` with the path and reason, or `.dataError` if the file has more than `limit` bytes.
+package func readFile(_ path: String, limit: Int = File.sizeLimit) throws(CommandFailure) -> [UInt8] {
+    do { return try File.input(path).readAll(limit: limit) } catch {
         guard error.code == EFBIG else { throw CommandFailure(.noInput, error.description) }
-        throw CommandFailure(.dataError, "\(path): larger than 256 MiB")
+        throw CommandFailure(.dataError, "\(inputName(path)): larger than the limit of \(limit >> 20) MiB")
+    }
+}
+
+/// Reads a user's text file like `readFile`, and decodes it with `UserText`.
+package func readTextFile(
+    _ path: String, limit: Int = UserText.sizeLimit, replacesInvalid: Bool = false
+) throws(CommandFailure) -> String {
+    let bytes = try readFile(path, limit: limit)
+    do { return try UserText.decode(bytes, replacesInvalid: replacesInvalid) } catch {
+        throw CommandFailure(error, in: inputName(path))
+    }
+}
+
+/// Returns what a message calls the input file `path`.
+package func inputName(_ path: String) -> String { path == "-" ? "standard input" : path }
+
+extension CommandFailure {
+    package init(_ failure: TextFailure, in source: String) {
+        let place = source + (failure.line > 0 ? ", line \(failure.line)" : "")
+        self.init(.dataError, "\(place): \(failure.reason)", advice: failure.advice)
     }
 }
 
@@ -77,9 +98,4 @@ package func fileExists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 /// Returns the sorted names in a directory, without hidden entries. Empty if the directory cannot be read.
 package func directoryEntries(_ path: String) -> [String] {
     Directory.names(in: path).filter { !$0.hasPrefix(".") }
-}
-
-/// Returns whether a file begins with a tag, after any byte order mark and white space.
-package func isXML(_ bytes: [UInt8]) -> Bool {
-    bytes.first { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) } == UInt8(ascii: "<")
 }

@@ -9,11 +9,16 @@ package struct LocalCorosyncConfiguration {
     package init(root: String?) throws(CommandFailure) {
         directory = NodeDirectory(root: root)
         let file = directory.configuration
-        text = String(decoding: try readFile(file), as: UTF8.self)
+        text = try readCorosyncFile(file)
         do { settings = try ClusterSettings.parse(text, file: file).settings } catch {
             throw CommandFailure(.configuration, error.description)
         }
     }
+}
+
+/// Reads a corosync.conf as the daemon does. Its parser reports the invalid bytes that matter.
+package func readCorosyncFile(_ path: String) throws(CommandFailure) -> String {
+    try readTextFile(path, limit: ClusterSettings.fileSizeLimit, replacesInvalid: true)
 }
 
 package var isUnderSystemd: Bool { fileExists("/run/systemd/system") }

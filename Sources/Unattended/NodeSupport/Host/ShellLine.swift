@@ -1,3 +1,4 @@
+internal import Basics
 internal import Linux
 
 /// Runs a shell command line with `arguments` as its positional parameters, and returns whether it exited with status
@@ -9,4 +10,4 @@ package func runShellLine(_ line: String, _ arguments: [String]) -> Bool {
 }
 
 /// Quotes text as a single shell word.
-package func shellWord(_ text: String) -> String { "'" + text.replacing("'", with: "'\\''") + "'" }
+package func shellWord(_ text: String) -> String { "'" + text.escaping(["'": "'\\''"]) + "'" }

@@ -1,3 +1,4 @@
+internal import Basics
 internal import CIBReading
 internal import JSONText
 internal import Linux
@@ -43,7 +44,7 @@ struct ContainerInspection {
     private var unit: String? {
         let (directory, names) = ("/etc/systemd/system", [name, json["Id"]?.string])
         let units = Directory.names(in: directory).filter { File.isRegular("\(directory)/\($0)") }.filter { unit in
-            ((try? File.readText("\(directory)/\(unit)", limit: 1 << 20)) ?? "").split(separator: "\n").contains {
+            ((try? File.readText("\(directory)/\(unit)", limit: 1 << 20)) ?? "").textLines().contains {
                 line in
                 line.hasPrefix("ExecStart") && line.contains("podman") && line.contains("start ")
                     && line.split(separator: " ").contains { names.contains(String($0)) }

@@ -14,7 +14,7 @@ struct NodeLog {
     /// Returns the last lines of the agents of some primitives, followed by those of their applications.
     func recentLines(of ids: [String]) throws(CommandFailure) -> [String] {
         var lines = String(decoding: try daemonLog(local), as: UTF8.self)
-            .split(separator: "\n").compactMap(AgentLogLine.init)
+            .textLines().compactMap(AgentLogLine.init)
             .filter { ids.contains(baseName($0.operation.resource)) }.suffix(20).map { line in
                 let interval = line.operation.interval > 0 ? " (every \(Double(line.operation.interval) / 1000) s)" : ""
                 return

@@ -170,6 +170,12 @@ package struct ApplicationCatalog {
         return application
     }
 
+    /// Returns the paths with an application's data that the first format has in `data-paths`. They need not be mount
+    /// points, so they cannot stand in for `required-mounts`.
+    package func firstFormatDataPaths(of id: String) -> [String] {
+        primitive(id)?.meta["data-paths"]?.split(separator: " ").map(String.init) ?? []
+    }
+
     /// Returns the IDs of the addresses that come after an application in its group, so that it cannot bind to them.
     package func lateAddresses(of application: Application) -> [String] {
         primitives(in: group(of: application.id)).map(\.id).drop { $0 != application.id }

@@ -10,6 +10,14 @@ package enum Workload: Equatable {
     /// A podman container that each start replaces with a new one.
     case image(String, name: String, options: String?)
 
+    /// Whether its data may be in volumes, which podman mounts itself.
+    package var hasVolumes: Bool {
+        switch self {
+        case .container, .image: true
+        case .unit, .command: false
+        }
+    }
+
     /// Returns `nil` for any other agent, or if a required parameter is missing.
     init?(_ agent: AgentReference, _ parameters: [String: String]) {
         if agent.standard == .systemd {

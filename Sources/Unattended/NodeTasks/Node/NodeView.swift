@@ -24,7 +24,8 @@ struct NodeView {
     /// - Parameter proposal: A `configuration` element to treat as if it were in effect.
     init(_ local: LocalNode, proposal: XMLElement? = nil) throws(CommandFailure) {
         let (root, name): (XMLElement, String)
-        do { (root, name) = (try XMLElement(parsing: local.client().xml()), try local.client().status().node) } catch {
+        do { (root, name) = (try XMLElement(parsingOwn: local.client().xml()), try local.client().status().node) } catch
+        {
             throw CommandFailure(.unavailable, "cannot read the CIB: \(error)")
         }
         self.name = name

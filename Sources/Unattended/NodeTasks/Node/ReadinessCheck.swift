@@ -203,7 +203,7 @@ struct ReadinessCheck {
         let wasDenied = text.contains("Permission denied") || text.contains("Operation not permitted")
         if wasDenied, primitive.known.isValidated { return nil }
         // The first reason is the cause, and later ones are its consequences.
-        let first = text.split(separator: "\n").first { $0.hasPrefix("ocf-exit-reason:") }
+        let first = text.textLines().first { $0.hasPrefix("ocf-exit-reason:") }
         let reason = first.map { " (\(AgentOutcome(.exited(answer.status), errorOutput: String($0)).exitReason))" }
         let detail = "its agent reports that something is not installed" + (reason ?? "")
         let caveat = wasDenied ? ", perhaps only because it may not change anything during this check" : ""

@@ -95,7 +95,7 @@ package struct UnitGate: Equatable {
                 !managed.contains($0) && (present.contains($0) || node.units[$0]?["UnitFileState"] == "enabled")
             }
             // The daemon checks the mounts too, so a name that systemd would misread can be left out.
-            let checked = mounts.filter { $0.hasPrefix("/") && !$0.contains(where: "%\\".contains) }
+            let checked = mounts.filter { $0.hasPrefix("/") && !$0.utf8.contains(where: "%\\\n\r".utf8.contains) }
             wanted[gate.unit] = (gate, gate.text(triggers.map { "Wants=\($0)" } + checked.map { mountSetting + $0 }))
             for unit in triggers {
                 wanted[unit] = (UnitGate(unit: unit, resource: gate.resource), gate.text(["PartOf=\(gate.unit)"]))
@@ -106,7 +106,13 @@ package struct UnitGate: Equatable {
             let detail = "the gate of \(gate.unit) cannot be updated (\(cause))"
             findings.append(NodeFinding(subject: gate.resource, kind: .obstacle, detail: printable(detail)))
         }
-        for (gate, text) in wanted.values where (try? File.readText(gate.path, limit: 1 << 16)) != text {
+        for (gate, text) in wanted.values {
+            let old = try? File.readText(gate.path, limit: 1 << 16)
+            guard old != text else { continue }
+            do { try StoredFormat.gate.requireReadable(wordIn: old ?? "", of: gate.path) } catch {
+                report(gate, error.description)
+                continue
+            }
             ftruncate(lock, 1)
             do { try gate.replace(with: text) } catch { report(gate, error.description) }
         }
@@ -147,6 +153,7 @@ package struct UnitGate: Equatable {
         #   To see where it is running:   lockstep status
         #   To move it to another node:   lockstep resource move \(resource) NODE
         #   To start it in an emergency:  lockstep resource force-start \(resource)
+        # \(StoredFormat.gate.word)
         \((["[Unit]"] + settings).joined(separator: "\n"))
         AssertPathExists=\(StartGrant(of: unit).path)
 

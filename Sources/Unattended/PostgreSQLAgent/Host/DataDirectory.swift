@@ -1,3 +1,4 @@
+internal import Basics
 internal import Glibc
 internal import Linux
 internal import NodeSupport
@@ -47,8 +48,14 @@ struct DataDirectory {
             timeline: timelines.latest)
     }
 
+    /// Throws if a later release has written the label. The data would otherwise count as unlabeled, and be replaced.
+    func requireReadableLabel() throws(NewerFormat) {
+        try StoredFormat.dataLabel.requireReadable(wordIn: text(of: labelFile) ?? "", of: labelFile)
+    }
+
     /// Durably writes the label, or removes it.
     func setLabel(_ label: DataLabel?) throws {
+        try requireReadableLabel()
         try user.acting {
             if let label { return try Self.replace(labelFile, with: label.description) }
             if unlink(labelFile) == 0 {
@@ -99,7 +106,7 @@ struct DataDirectory {
     func configure(_ values: [String: String], removing names: [String] = []) throws -> Bool {
         let file = path + "/postgresql.auto.conf"
         return try user.acting {
-            let old = fileExists(file) ? try user.readText(file).split(separator: "\n").map(String.init) : []
+            let old = fileExists(file) ? try user.readText(file).textLines().map(String.init) : []
             let own = values.map { "\($0.key) = \(settingLiteral($0.value))" }.sorted()
             let others = old.filter { line in
                 let name = trimmed(line).prefix { $0 != "=" && !$0.isWhitespace }.lowercased()
@@ -123,7 +130,7 @@ struct DataDirectory {
 
     /// Stores the password for the connections of the running server. Returns whether that was necessary.
     func store(password: String) throws -> Bool {
-        let escaped = password.replacing("\\", with: "\\\\").replacing(":", with: "\\:")
+        let escaped = password.escaping(["\\": "\\\\", ":": "\\:"])
         let line = "*:*:*:\(DatabaseSettings.replicationRole):\(escaped)\n"
         guard text(of: Self.passwordFile) != line else { return false }
         try user.acting {

@@ -44,9 +44,9 @@ struct DatabaseUser {
 
     /// Reads a file of a limited size. It does not block on a named pipe, with which the user could make a stop time out,
     /// and so have the node fenced.
-    func readText(_ path: String) throws -> String {
-        try acting { String(decoding: try File.regular(path).readAll(limit: 4 << 20), as: UTF8.self) }
-    }
+    func read(_ path: String) throws -> [UInt8] { try acting { try File.regular(path).readAll(limit: 4 << 20) } }
+
+    func readText(_ path: String) throws -> String { String(decoding: try read(path), as: UTF8.self) }
 
     func text(of path: String) -> String? { try? readText(path) }
 

@@ -150,7 +150,7 @@ struct LocalServer {
             let latest = paths.max { File.modificationTime(of: $0) ?? 0 < File.modificationTime(of: $1) ?? 0 }
             return String(decoding: try File.regular(latest ?? "").read(last: 2048), as: UTF8.self)
         }
-        return tail?.split(separator: "\n").reversed().lazy.compactMap { line in
+        return tail?.textLines().reversed().lazy.compactMap { line in
             (line.firstRange(of: "FATAL: ") ?? line.firstRange(of: "PANIC: ")).map {
                 trimmed(String(line[$0.upperBound...]))
             }

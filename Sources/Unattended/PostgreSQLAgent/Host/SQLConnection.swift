@@ -15,8 +15,8 @@ struct ConnectionString: Equatable {
     func adding(_ pairs: KeyValuePairs<String, String>) -> ConnectionString {
         var result = self
         for (name, value) in pairs {
-            let isPlain = !value.isEmpty && !value.contains { $0.isWhitespace || "'\\".contains($0) }
-            let word = isPlain ? value : "'\(value.replacing("\\", with: "\\\\").replacing("'", with: "\\'"))'"
+            let isPlain = !value.isEmpty && !value.unicodeScalars.contains { $0.isBlank || $0 == "'" || $0 == "\\" }
+            let word = isPlain ? value : "'\(value.escaping(["\\": "\\\\", "'": "\\'"]))'"
             result.text += (result.text.isEmpty ? "" : " ") + "\(name)=\(word)"
         }
         return result
@@ -28,7 +28,7 @@ func sqlLiteral(_ text: String) -> String { "E" + settingLiteral(text) }
 
 /// Returns a string as a value for PostgreSQL's configuration files.
 func settingLiteral(_ text: String) -> String {
-    "'\(text.replacing("\\", with: "\\\\").replacing("'", with: "''"))'"
+    "'\(text.escaping(["\\": "\\\\", "'": "''", "\n": "\\n", "\r": "\\r"]))'"
 }
 
 /// A connection to a PostgreSQL server, on which no query waits without a limit.

@@ -1,3 +1,4 @@
+internal import Basics
 internal import Linux
 internal import NodeSupport
 
@@ -9,7 +10,7 @@ struct ServerEnvironment: Equatable {
 
     /// Reads lines such as `NAME = 'value'`.
     init(text: String) {
-        for line in text.split(separator: "\n").map({ $0.drop(while: \.isWhitespace) }) {
+        for line in text.textLines().map(\.trimmed) {
             let name = line.prefix(while: Self.isOfName)
             var rest = line.dropFirst(name.count).drop { $0.isWhitespace || $0 == "=" }
             guard !name.isEmpty else { continue }
@@ -31,6 +32,8 @@ struct ServerEnvironment: Equatable {
 
 extension LocalServer {
     var environment: [String: String] {
-        ServerEnvironment(text: user.text(of: settings.environmentFile) ?? "").variables
+        // A database that was set up with the first format has the variables of its former unit next to its data.
+        let files = [settings.dataDirectory + ".environment", settings.environmentFile]
+        return ServerEnvironment(text: files.compactMap(user.text).joined(separator: "\n")).variables
     }
 }

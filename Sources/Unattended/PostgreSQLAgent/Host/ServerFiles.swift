@@ -1,3 +1,4 @@
+internal import Basics
 internal import Glibc
 internal import Linux
 internal import NodeSupport
@@ -44,13 +45,15 @@ struct ServerFiles {
 
     private func put(in file: String, isWanted: Bool, _ lines: ([String]) -> [String]) throws -> Bool {
         try user.acting {
-            let old = (fileExists(file) ? try user.readText(file) : "").split(
-                separator: "\n", omittingEmptySubsequences: false
-            ).map(String.init)
-            let others = old.filter { !$0.hasSuffix(Self.marker) }
-            let new = (isWanted ? lines(others) : []).map { "\($0) \(Self.marker)" } + others
+            // The administrator's lines keep their encoding and their line ends.
+            let newline = UInt8(ascii: "\n")
+            let old = (fileExists(file) ? try user.read(file) : []).split(
+                separator: newline, omittingEmptySubsequences: false)
+            let others = old.filter { !trimmed(String(decoding: $0, as: UTF8.self)).hasSuffix(Self.marker) }
+            let own = isWanted ? lines(others.map { String(decoding: $0, as: UTF8.self) }) : []
+            let new = own.map { ArraySlice("\($0) \(Self.marker)".utf8) } + others
             guard new != old else { return false }
-            try File.replace(file, with: Array(new.joined(separator: "\n").utf8))
+            try File.replace(file, with: Array(new.joined(separator: [newline])))
             return true
         }
     }
@@ -114,10 +117,10 @@ struct ServerFiles {
             return (try? server.output(of: "postgres", arguments)) != nil
         }
         // Whatever else has made the program fail, commits must keep waiting for the standbys.
-        let rejected = try (directory.text(of: Self.overrides) ?? "").split(separator: "\n").map(String.init)
+        let rejected = try (directory.text(of: Self.overrides) ?? "").textLines().map(String.init)
             .filter { try !$0.hasPrefix("#") && !$0.hasPrefix("synchronous_standby_names = '") && !isValid($0) }
         guard !rejected.isEmpty, try isValid("") else { return }
-        let lines = try user.readText(directory.absolute(Self.overrides)).split(separator: "\n").map(String.init)
+        let lines = try user.readText(directory.absolute(Self.overrides)).textLines().map(String.init)
         try directory.write(
             lines.map { (rejected.contains($0) ? "# Rejected by PostgreSQL: " : "") + $0 + "\n" }.joined(),
             to: Self.overrides)

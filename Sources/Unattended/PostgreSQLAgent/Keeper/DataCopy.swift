@@ -89,7 +89,7 @@ struct DataCopy {
     /// The options of `pg_basebackup`.
     var arguments: [String] {
         ["--pgdata=" + staging] + (walDirectory.map { ["--waldir=\($0).copy"] } ?? [])
-            + tablespaces.map { $0.replacing("=", with: "\\=") }.map { "--tablespace-mapping=\($0)=\($0)/copy" }
+            + tablespaces.map { $0.escaping(["=": "\\="]) }.map { "--tablespace-mapping=\($0)=\($0)/copy" }
     }
 
     /// Puts the copy in place. Returns where the old data directory is now, if there was one.

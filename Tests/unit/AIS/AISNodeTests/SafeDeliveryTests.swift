@@ -39,10 +39,9 @@ import Testing
         #expect(cluster.holds(session))
     }
 
-    @Test(arguments: [true, false]) func oneMemberWithoutSafeDeliveryMakesAllConfirm(isOldRelease: Bool) {
+    @Test func oneMemberWithoutSafeDeliveryMakesAllConfirm() {
         var cluster = pair { node, settings in
-            guard node == 1 else { return }
-            if isOldRelease { settings.replication.versions = 1...1 } else { settings.hasSafeDelivery = false }
+            if node == 1 { settings.hasSafeDelivery = false }
         }
         cluster.stalled = [1]
         let session = cluster.lock("a", on: 0)

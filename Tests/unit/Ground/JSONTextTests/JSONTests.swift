@@ -26,6 +26,12 @@ import Testing
         #expect(throws: JSONFailure.self) { try JSON(parsing: text.utf8) }
     }
 
+    @Test(arguments: ["{\"password\":marlin}", "{\"password\" \"marlin\"}", "\"marlin\\x\""])
+    func syntaxErrorDoesNotQuoteTheText(_ text: String) throws {
+        let failure = try #require(#expect(throws: JSONFailure.self) { try JSON(parsing: text.utf8) })
+        #expect(!failure.description.contains("marlin") && failure.offset != nil)
+    }
+
     @Test func invalidUTF8AndExcessiveNestingAreRejected() {
         #expect(throws: JSONFailure.self) { try JSON(parsing: [UInt8(ascii: "\""), 0xFF, UInt8(ascii: "\"")]) }
         #expect(throws: JSONFailure.self) { try JSON(parsing: Array(repeating: UInt8(ascii: "["), count: 100_000)) }

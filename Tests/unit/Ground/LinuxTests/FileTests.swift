@@ -39,6 +39,12 @@ private func status(_ path: String) -> stat {
         #expect(start == [0, 1, 2])
     }
 
+    private static let systemFile = "/sys/devices/system/cpu/online"
+
+    @Test(.enabled(if: File.isRegular(systemFile))) func limitAppliesToTheContentOfAFileInSysfs() throws {
+        #expect(try File.readText(Self.systemFile, limit: 256).first == "0")
+    }
+
     @Test func errorsIncludeThePathAndErrno() {
         #expect(throws: SystemCallFailure("cannot open \(path)", code: ENOENT)) { try File.read(path) }
         #expect(throws: SystemCallFailure("cannot write /dev/full", code: ENOSPC)) {

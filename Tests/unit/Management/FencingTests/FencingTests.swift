@@ -24,14 +24,9 @@ struct Site {
     /// Whether messages wait until the test releases them.
     var isHolding = false { didSet { deliver() } }
 
-    /// Whether the members speak protocol version 4.
-    var isCurrent: Bool
-
     init(
-        _ members: [String] = ["a", "b"], _ configuration: FencingConfiguration, metadata: String? = Self.metadata,
-        isCurrent: Bool = false
+        _ members: [String] = ["a", "b"], _ configuration: FencingConfiguration, metadata: String? = Self.metadata
     ) {
-        self.isCurrent = isCurrent
         for (index, name) in members.enumerated() {
             fencers[name] = Fencer(
                 settings: FencerSettings(nodeName: name), generator: SeededGenerator(seed: UInt64(index)))
@@ -61,7 +56,7 @@ struct Site {
             // Who was no member has not followed what the others began.
             let operations = members.contains(name) ? fencers[name]?.operations : nil
             knowledge.add(
-                operations ?? [], absent: fencers[name]?.holdings.absent(except: Set(new)) ?? [], reportedBy: name)
+                operations ?? [], holdings: fencers[name]?.holdings.all ?? [], reportedBy: name)
         }
         for name in new where !members.contains(name) && !wereCutOff { incarnations[name, default: 0] += 1 }
         for name in members where !new.contains(name) {
@@ -74,7 +69,7 @@ struct Site {
             new.map {
                 FencingMember(
                     $0, incarnation: incarnations[$0] ?? 0,
-                    details: isCurrent ? .init(host: nil, hasWatchdog: false) : nil)
+                    details: .init(host: nil, hasWatchdog: true))
             }, controller: new.first ?? "",
             isQuorate: isQuorate)
         for name in new {

@@ -11,13 +11,13 @@ extension Site {
 
     /// A site whose last member, `b`, has been lost. Before that, `a` has watched it and verified its devices.
     static func losingB(
-        _ devices: [FencingDevice], levels: [[String]] = [], members: [String] = ["a"], isCurrent: Bool = true
+        _ devices: [FencingDevice], levels: [[String]] = [], members: [String] = ["a"]
     ) throws -> Site {
         let configuration = FencingConfiguration(
             devices: devices,
             levels: levels.enumerated().map { .init(index: $0 + 1, target: .node(NodeName("b")), devices: $1) },
             nodes: (members + ["b"]).enumerated().map { .init(name: $1, number: UInt32($0 + 1)) })
-        var site = Site(members + ["b"], configuration, metadata: libraryMetadata, isCurrent: isCurrent)
+        var site = Site(members + ["b"], configuration, metadata: libraryMetadata)
         site.send("a", .successorChanged("b"))
         try site.fireNext()
         while let run = site.runs.first { site.end(run.id, on: run.node, .exited(0)) }
@@ -129,7 +129,7 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
     private func fencingUnwatchedB(metadata: String = Site.libraryMetadata) -> Site {
         let configuration = FencingConfiguration(
             devices: [bmc()], nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
-        var site = Site(["a", "b"], configuration, metadata: metadata, isCurrent: true)
+        var site = Site(["a", "b"], configuration, metadata: metadata)
         site.change(to: ["a"])
         site.fence("b")
         return site
@@ -148,7 +148,7 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
     func deviceWithoutAUsableStatusIsAskedWithItsMonitor(rejoins: Bool, runsElsewhere: Bool) throws {
         let configuration = FencingConfiguration(
             devices: [bmc()], nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
-        var site = Site(["a", "b"], configuration, metadata: Site.metadata, isCurrent: true)
+        var site = Site(["a", "b"], configuration, metadata: Site.metadata)
         let start = DeviceOperation(device: "bmc", operation: "start", isProbe: false, timeout: .seconds(20))
         site.send(
             "a", runsElsewhere ? .devicesStarted(["bmc": ["b"]]) : .deviceOperationRequested(AgentRunID(7), start))
@@ -180,7 +180,7 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
     @Test func deviceWhoseStatusHasNeverWorkedStillFences() throws {
         let configuration = FencingConfiguration(
             devices: [bmc()], nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
-        var site = Site(["a", "b"], configuration, metadata: Site.libraryMetadata, isCurrent: true)
+        var site = Site(["a", "b"], configuration, metadata: Site.libraryMetadata)
         site.send("a", .successorChanged("b"))
         try site.fireNext()
         try site.end("a status bmc", 1)
@@ -206,7 +206,7 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         var configuration = FencingConfiguration(
             devices: [bmc()], nodes: [.init(name: "a", number: 1), .init(name: "b", number: 2)])
         configuration.watchdogResetWait = .seconds(10)
-        var site = Site(["a", "b"], configuration, metadata: Site.libraryMetadata, isCurrent: true)
+        var site = Site(["a", "b"], configuration, metadata: Site.libraryMetadata)
         site.change(to: ["a"])
         site.fence("b")
         try site.end("a status bmc")
@@ -306,25 +306,6 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         #expect(site.runs.isEmpty)
     }
 
-    @Test func rebootIsNotSplitWhileAMemberRunsAnOlderRelease() throws {
-        var site = try Site.losingB([bmc()], isCurrent: false)
-        site.fence("b")
-        try site.end("a status bmc")
-        #expect(site.calls == ["a reboot bmc"])
-    }
-
-    @Test func nodeIsPoweredOnAtOnceIfAnOlderReleaseJoinsMeanwhile() throws {
-        var site = try Site.losingB([bmc()], members: ["a", "c"])
-        site.fence("b")
-        try site.end("a status bmc")
-        site.isCurrent = false
-        site.change(to: ["a", "c"])
-        try site.end("a off bmc")
-        #expect(site.outcomes.isEmpty)
-        try site.end("a on bmc", 1)
-        #expect(site.outcomes.map(\.result) == [.succeeded] && site.runs.isEmpty)
-    }
-
     @Test func powerSupplyOfALevelThatFailsIsPoweredOnAgain() throws {
         var site = try Site.losingB([bmc("p"), bmc("q", ["pcmk_off_retries": "1"])], levels: [["p", "q"]])
         site.fence("b")
@@ -394,11 +375,11 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
 
     @Test func delayOfALaterLevelStillApplies() throws {
         var site = try Site.losingB(
-            [bmc("x", ["pcmk_reboot_retries": "1"]), bmc("y", ["pcmk_delay_base": "15s"])], levels: [["x"], ["y"]],
-            isCurrent: false)
+            [bmc("x", ["pcmk_reboot_retries": "1"]), bmc("y", ["pcmk_delay_base": "15s"])], levels: [["x"], ["y"]])
         site.fence("b")
-        try site.end("a reboot x", 1)
-        #expect(site.runs.isEmpty)
+        try site.end("a status y")
+        try site.end("a off x", 1)
+        #expect(!site.calls.contains("a off y") && site.timers.contains { $0.due - site.now == .seconds(15) })
     }
 
     @Test func nodeWithoutACarrierWaitsLongerThanItsPeer() throws {
@@ -414,7 +395,7 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
     private let pdu = bmc("pdu", ["pcmk_host_map": "b:1,3"], agent: "fence_apc_snmp")
 
     @Test func allOutletsAreSwitchedOffBeforeAnyIsSwitchedOn() throws {
-        var site = try Site.losingB([pdu], isCurrent: false)
+        var site = try Site.losingB([pdu])
         site.fence("b")
         try site.end("a list", 0, "1,one\n3,three\n")
         for call in ["a off 1", "a off 3", "a on 1", "a on 3"] { try site.end(call) }
@@ -422,7 +403,7 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
     }
 
     @Test func outletThatDoesNotExistIsNotTakenForOff() throws {
-        var site = try Site.losingB([pdu], isCurrent: false)
+        var site = try Site.losingB([pdu])
         site.fence("b")
         try site.end("a list", 0, "1,one\n3,No Such Object available on this agent\n")
         #expect(site.outcomes.map(\.result) == [.failed(reason: "pdu has no outlet 3")])

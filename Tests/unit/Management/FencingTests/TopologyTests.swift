@@ -14,14 +14,12 @@ import XMLTree
         var site = Site(
             ["a"], devices(d, e, levels: [TopologyLevel(index: 1, target: .node("c"), devices: ["d", "e"])]))
         site.fence("c")
-        var seen: [String] = []
-        for _ in 0..<4 {
-            seen.append(try #require(site.runs.first?.input[0]))
-            #expect(site.outcomes.isEmpty)
-            // The node counts as fenced even if powering it on again fails.
-            try site.endRun(seen.count < 4 ? .exited(0) : .exited(1))
+        for _ in 0..<2 {
+            #expect(site.outcomes.isEmpty && site.runs.map { $0.input[0] } == ["action=off"])
+            try site.endRun(.exited(0))
         }
-        #expect(seen == ["action=off", "action=off", "action=on", "action=on"])
+        // The node counts as fenced before it is powered on again.
+        #expect(site.runs.map { $0.input[0] } == ["action=on", "action=on"])
         #expect(site.outcomes.map(\.result) == [.succeeded])
     }
 

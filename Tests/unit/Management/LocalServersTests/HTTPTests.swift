@@ -78,6 +78,17 @@ import Testing
         #expect(answer.hasPrefix("HTTP/1.1 413 "))
     }
 
+    @Test func refusalOfAMalformedRequestQuotesLittleOfIt() throws {
+        let server = try makeServer()
+        defer { server.stop() }
+        let body =
+            #"{"operations":[{"op":"create","xml":"<a/>","section":"\#(String(repeating: "x", count: 50_000))"}]}"#
+        let head =
+            "POST /v1/cib/changes HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: \(body.utf8.count)\r\n\r\n"
+        let answer = server.exchange(Array((head + body).utf8))
+        #expect(answer.hasPrefix("HTTP/1.1 422 ") && answer.contains("expected") && answer.count < 1000)
+    }
+
     /// The client does not slow down other clients, and receives everything when it finally reads.
     @Test func slowReaderGetsItsFullResponseAndDoesNotBlockOtherClients() throws {
         let server = try makeServer()

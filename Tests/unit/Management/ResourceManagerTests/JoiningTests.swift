@@ -37,9 +37,8 @@ import XMLTree
     }
 
     /// Three nodes that freeze without quorum and cannot fence. The second is the DC, and `web` prefers the first.
-    private func cluster(version: ProtocolVersion = 4, _ web: String = service("web")) throws -> TestCluster {
+    private func cluster(_ web: String = service("web")) throws -> TestCluster {
         let cluster = TestCluster(3)
-        cluster.replication = { $1.versions = 3...version }
         cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
         for number in [2, 3, 1] {
             cluster.start(number)
@@ -71,17 +70,17 @@ import XMLTree
 
     // MARK: - The inventory
 
-    @Test(arguments: Absence.allCases, [3, 4] as [ProtocolVersion])
-    func renamedResourceIsStoppedBeforeItStartsUnderItsNewName(absence: Absence, version: ProtocolVersion) throws {
-        let cluster = try cluster(version: version)
+    @Test(arguments: Absence.allCases)
+    func renamedResourceIsStoppedBeforeItStartsUnderItsNewName(absence: Absence) throws {
+        let cluster = try cluster()
         absence.happen(to: cluster) { replaceWeb(with: Self.service("shop"), in: cluster) }
         #expect(changes(cluster).map { $0.dropFirst(3) } == ["web stop", "shop start"])
         #expect(cluster.states["n1 web"] == [], "it is stopped with the parameters that it runs with")
     }
 
-    @Test(arguments: Absence.allCases, [3, 4] as [ProtocolVersion])
-    func changedParameterTakesEffectAndLeavesNothingBehind(absence: Absence, version: ProtocolVersion) throws {
-        let cluster = try cluster(version: version)
+    @Test(arguments: Absence.allCases)
+    func changedParameterTakesEffectAndLeavesNothingBehind(absence: Absence) throws {
+        let cluster = try cluster()
         absence.happen(to: cluster) { replaceWeb(with: Self.service("web", state: "b"), in: cluster) }
         #expect(cluster.states == ["n1 web": ["b"]])
     }

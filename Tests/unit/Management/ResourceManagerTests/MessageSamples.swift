@@ -11,19 +11,10 @@ import XMLTree
 
 /// At least one message of every kind, with every optional part. `Samples/` has their bytes, in this order: only append.
 enum MessageSamples {
-    static let all = samples(for: ClusterMessage.versions.upperBound)
-
-    static func samples(for version: UInt16) -> [ClusterMessage] {
-        let messages =
-            managerMessages + [.hello(fullHello)] + addedInVersion2 + [.enabledAtBoot(false)]
-            + (version >= 4 ? addedInVersion4 : [])
-        return replicaMessages.map { .replica($0) }
-            + messages.map { message in
-                guard version >= 4, case .hello(var hello) = message else { return .manager(message) }
-                (hello.history, hello.actions) = ([], hello.actions ?? [])
-                return .manager(.hello(hello))
-            }
-    }
+    static let all: [ClusterMessage] =
+        replicaMessages.map { .replica($0) }
+        + (managerMessages + [.hello(fullHello)] + addedInVersion2 + [.enabledAtBoot(false)] + addedInVersion4)
+        .map { .manager($0) }
 
     private static var addedInVersion4: [ManagerMessage] {
         var (hello, holding) = (fullHello, Holding("n2", incarnation: 5))
@@ -135,8 +126,7 @@ enum MessageSamples {
         hello.notes = [.init(node: "r1", name: "load", value: "5")]
         hello.registered = [XMLElement("primitive", ["id": "d"])]
         hello.fencing = .init(
-            operations: fencer.operations, absent: [AbsentNode("n4", incarnation: 3, hasEnded: true)],
-            messages: [.fencingForgotten(target: "n3")])
+            operations: fencer.operations, messages: [.fencingForgotten(target: "n3")])
         return hello
     }
 
@@ -153,8 +143,7 @@ enum MessageSamples {
                     .init(name: "a", policy: .init(delay: .seconds(5), set: "s"), value: .text("1")),
                     .init(name: "b", policy: .init(isPrivate: true), value: .removed),
                     .init(name: "c", policy: .init(), value: nil),
-                ],
-                history: [XMLElement("lrm_resource", ["id": "web"], children: [XMLElement("lrm_rsc_op", ["id": "x"])])])
+                ])
         ),
         .attribute(
             AttributeUpdate(

@@ -35,6 +35,13 @@ import XMLTree
         return .setAttribute(change)
     }
 
+    @Test func attributeThatXMLCannotHoldIsRejectedButCanBeRemoved() {
+        #expect(refusal(attribute("a", "\u{1B}[0m"))?.contains("U+001B") == true)
+        #expect(refusal(attribute("a\u{1}", "1"))?.contains("U+0001") == true)
+        #expect(refusal(attribute("a\u{1}", nil)) == nil)
+        #expect(refusal(attribute("a", "one\r\n\ttwo")) == nil)
+    }
+
     @Test func apiRequestWithOverlongNameOrValueIsRejected() {
         for request in [
             attribute(large, nil), attribute("a", large + large), .fence(node: large, action: .off),

@@ -34,6 +34,16 @@ import Testing
         #expect(values(cluster) == [[nil], [nil]])
     }
 
+    @Test(arguments: ["new ", "new\n", "", "a\0b"]) func valueThatWouldNotReadBackLeavesTheOldSecret(_ value: String) {
+        let cluster = TestCluster(1)
+        cluster.start(1)
+        cluster.run(.seconds(2))
+        set("old", at: 1, cluster)
+        let id = cluster.request(1, .setSecret(resource: "d", parameter: "passwd", value: value))
+        cluster.run(.seconds(1))
+        #expect(cluster.response(1, id) != .done && values(cluster) == [["old"]])
+    }
+
     @Test func nonRootUserCannotSetOrSyncSecrets() {
         let cluster = TestCluster(1)
         cluster.start(1)

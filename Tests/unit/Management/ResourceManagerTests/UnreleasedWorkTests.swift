@@ -67,9 +67,8 @@ extension TestCluster {
         #expect(!cluster[2].document.root.formatted().contains("lockstep-left-running"))
     }
 
-    @Test(arguments: [3, 4] as [UInt16]) func disarmedWatchdogDoesNotReleaseAResourceLeftRunning(version: UInt16) throws
-    {
-        let cluster = try TestCluster.withWatchdogs { $0.replication = { if $0 == 1 { $1.versions = 3...version } } }
+    @Test func disarmedWatchdogDoesNotReleaseAResourceLeftRunning() throws {
+        let cluster = try TestCluster.withWatchdogs()
         cluster.leaveWebRunning()
         #expect(cluster.refusal(of: .fence(node: "n1", action: .reboot))?.contains("watchdog is disarmed") == true)
         expectRecoveryOnlyAfterConfirmation(cluster)

@@ -2,6 +2,7 @@ import Basics
 import CorosyncConf
 import Linux
 import Synchronization
+import TestSupport
 import Testing
 import WitnessProtocol
 
@@ -27,6 +28,27 @@ import WitnessProtocol
     @Test func missingWitnessDirectoryIsReportedAsAnError() {
         let client = WitnessClient(WitnessSettings(location: .directory(site.path), id: "other"), keyFile: "")
         #expect(failure(of: client).contains("does not exist"))
+    }
+
+    @Test(arguments: ["b667c719", "8e4405f8", "f467be1e"]) func recordOfAnEarlierBuildIsRead(commit: String) throws {
+        let bytes = try File.read("\(checkout)/Tests/samples/\(commit)/witness/record")
+        try WitnessRecordFile.requireReadable(bytes, at: commit)
+        let file = try #require(WitnessRecordFile(bytes: bytes))
+        #expect(file.record.version > 0 && file.record.owner == nil)
+    }
+
+    @Test func recordOfALaterReleaseIsRefusedAndKept() throws {
+        try advance(1...1)
+        let names = Directory.names(in: path)
+        let file = "\(path)/\(try #require(names.first))"
+        var bytes = try File.read(file)
+        bytes[4] += 1
+        try File.write(bytes, to: file)
+        let refusal = #expect(throws: WitnessFailure.self) {
+            try SharedDirectory(path: path).exchange(.replace(nil, with: record(2)))
+        }
+        #expect(refusal?.description.contains("has format 2") == true)
+        #expect(try Directory.names(in: path) == names && File.read(file) == bytes)
     }
 
     @Test func onlyOneConcurrentWriterCommitsEachVersionOfTheWitnessRecord() throws {

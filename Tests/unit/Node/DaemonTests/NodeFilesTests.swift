@@ -31,7 +31,6 @@ struct NodeFilesTests {
     @Test func otherUsersCannotOpenTheDaemonLock() throws {
         let directory = try TemporaryDirectory()
         let path = directory.path + "/lock"
-        close(creat(path, 0o644))
         _ = try NodeLock(path: path)
         var entry = stat()
         #expect(stat(path, &entry) == 0 && entry.st_mode & 0o077 == 0)

@@ -29,9 +29,21 @@ import Testing
         #expect(read.remarks.allSatisfy { $0.hasPrefix("\(name) has no effect: ") && !$0.contains("unknown variable") })
     }
 
-    @Test func sysconfigParserListsVariablesThatLackThePCMKPrefix() {
+    @Test func sysconfigParserListsVariables() {
         let text = "# TZ=UTC\nPCMK_debug=yes\n  https_proxy=\"http://proxy:3128\"\nnonsense\nTZ=CET\n"
-        #expect(PacemakerEnvironment.nonPacemakerNames(in: text) == ["https_proxy", "TZ"])
+        for form in [text, text.replacing("\n", with: "\r\n")] {
+            let file = EnvironmentFile(Array(form.utf8), path: "f")
+            #expect(file.names == ["PCMK_debug", "https_proxy", "TZ"] && file.warnings.isEmpty)
+        }
+    }
+
+    @Test func environmentFileNamesWhatTheServiceManagerMisreads() {
+        func warnings(_ bytes: some Sequence<UInt8>) -> [String] { EnvironmentFile(Array(bytes), path: "f").warnings }
+        #expect(warnings("\u{feff}A=1\n".utf8) == ["f:1: A is not set, because the line has a byte-order mark"])
+        #expect(warnings("\nA=“1”\n".utf8) == ["f:2: a curly quote (“) is part of the value of A"])
+        #expect(warnings([0xff, 0xfe, 0x41, 0]).first?.contains("UTF-16") == true)
+        let latin = EnvironmentFile(Array("# caf".utf8) + [0xe9] + Array("=\nA=1\n".utf8), path: "f")
+        #expect(latin.names == ["A"] && latin.warnings.isEmpty)
     }
 
     /// What the machine's own file describes is known here.

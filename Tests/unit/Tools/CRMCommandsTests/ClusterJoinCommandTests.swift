@@ -23,8 +23,8 @@ import Testing
         #expect(try InvitationToken(reading: typed) == Self.token)
     }
 
-    @Test func invitationTokenWithoutAPortMeansThePortOfVersion1_0() throws {
-        #expect(try InvitationToken(reading: Self.token.text.replacing(":7632", with: "")).port == 2224)
+    @Test func invitationTokenWithoutAPortMeansTheStandardPort() throws {
+        #expect(try InvitationToken(reading: Self.token.text.replacing(":7632", with: "")).port == 7632)
     }
 
     @Test func invitationTokenWithOneWrongOrTransposedCharacterIsRejected() throws {

@@ -6,16 +6,14 @@ import Testing
 @testable import ToolSupport
 
 @Suite struct ColorOptionTests {
-    @Test(arguments: ["--color", "--colour"])
-    func colorOptionTurnsColoredOutputOnOrOff(option: String) {
-        #expect(requestedColorUse(in: ["crm", option + "=always", "status"]) == true)
-        #expect(requestedColorUse(in: ["crm", "status", option, "never"]) == false)
-        #expect(requestedColorUse(in: ["crm", "status", option, "auto"]) == nil)
+    @Test func colorOptionTurnsColoredOutputOnOrOff() {
+        #expect(requestedColorUse(in: ["crm", "--color=always", "status"]) == true)
+        #expect(requestedColorUse(in: ["crm", "status", "--color", "never"]) == false)
+        #expect(requestedColorUse(in: ["crm", "status", "--color", "auto"]) == nil)
     }
 
-    @Test(arguments: ["--color", "--colour"])
-    func colorOptionRejectsUnknownValue(option: String) throws {
-        #expect(try parseArguments([option, "never"], for: statusCommand).words.isEmpty)
-        #expect(throws: CommandFailure.self) { try parseArguments([option, "blue"], for: statusCommand) }
+    @Test func colorOptionRejectsUnknownValue() throws {
+        #expect(try parseArguments(["--color", "never"], for: statusCommand).words.isEmpty)
+        #expect(throws: CommandFailure.self) { try parseArguments(["--color", "blue"], for: statusCommand) }
     }
 }

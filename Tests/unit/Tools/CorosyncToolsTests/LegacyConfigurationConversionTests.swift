@@ -54,7 +54,7 @@ private let heartbeat = """
 
 @Suite struct LegacyConfigurationConversionTests {
     @Test func cmanClusterConfConvertsToValidCorosyncConf() throws {
-        let converted = try ConvertedConfiguration(converting: clusterConf)
+        let converted = try ConvertedConfiguration(converting: Array(clusterConf.utf8))
         let (settings, _) = try ClusterSettings.parse(converted.text, file: "c")
         #expect(settings.totem.clusterName == "shop")
         #expect(settings.totem.configVersion == 14)
@@ -69,7 +69,7 @@ private let heartbeat = """
     }
 
     @Test func unconvertedClusterConfSettingsAreReportedWithLineNumbers() throws {
-        let notes = try ConvertedConfiguration(converting: clusterConf).notes.map(\.description)
+        let notes = try ConvertedConfiguration(converting: Array(clusterConf.utf8)).notes.map(\.description)
         for start in [
             "line 3: <cman> transport=\"udpu\"", "line 4: <multicast>",
             "line 11: fencing of db1, level 1: device 'ipmi-db1'",
@@ -82,7 +82,7 @@ private let heartbeat = """
     }
 
     @Test func heartbeatHaCfConvertsToValidCorosyncConf() throws {
-        let converted = try ConvertedConfiguration(converting: heartbeat)
+        let converted = try ConvertedConfiguration(converting: Array(heartbeat.utf8))
         let (settings, _) = try ClusterSettings.parse(converted.text, file: "c")
         #expect(settings.nodes.map(\.name) == ["anna", "bert", "carl"])
         #expect(settings.totem.token == .seconds(8))
@@ -95,7 +95,7 @@ private let heartbeat = """
     }
 
     @Test func unconvertedHaCfSettingsAreReportedWithLineNumbers() throws {
-        let notes = try ConvertedConfiguration(converting: heartbeat).notes.map(\.description)
+        let notes = try ConvertedConfiguration(converting: Array(heartbeat.utf8)).notes.map(\.description)
         for start in [
             "line 3: keepalive 500ms", "line 6: initdead 60", "line 8: bcast eth0", "line 9: ucast eth1 10.1.0.2",
             "line 10: auto_failback off", "line 13: ping 10.0.0.254",
@@ -107,25 +107,25 @@ private let heartbeat = """
     }
 
     @Test func haCfWithTwoNodesEnablesTwoNodeQuorum() throws {
-        let converted = try ConvertedConfiguration(converting: "node a b\ndeadtime 10\n")
+        let converted = try ConvertedConfiguration(converting: Array("Node a b\ndeadtime 10\n".utf8))
         #expect(try ClusterSettings.parse(converted.text, file: "c").settings.quorum.isTwoNode)
     }
 
-    @Test(arguments: ["", "<cib/>", "<cluster", "<cluster/>", "keepalive 2\n", "\u{0}\u{1}"])
+    @Test(arguments: ["", "<cib/>", "<cluster", "<cluster/>", "keepalive 2\n", "node “a”\n", "\u{0}\u{1}"])
     func inputThatIsNeitherClusterConfNorHaCfIsRejected(text: String) {
-        #expect(throws: ConversionFailure.self) { try ConvertedConfiguration(converting: text) }
+        #expect(throws: ConversionFailure.self) { try ConvertedConfiguration(converting: Array(text.utf8)) }
     }
 
     @Test func truncatedInputDoesNotCrashTheConverter() {
         for text in [clusterConf, heartbeat] {
             for count in stride(from: 0, to: text.count, by: 3) {
-                _ = try? ConvertedConfiguration(converting: String(text.prefix(count)))
+                _ = try? ConvertedConfiguration(converting: Array(String(text.prefix(count)).utf8))
             }
         }
     }
 
     @Test func braceInValueCannotInjectCorosyncConfSection() throws {
-        let converted = try ConvertedConfiguration(converting: "node a{ b}\nlogfile /x{\n")
+        let converted = try ConvertedConfiguration(converting: Array("node a{ b}\nlogfile /x{\n".utf8))
         #expect(!converted.text.contains("a{"))
     }
 

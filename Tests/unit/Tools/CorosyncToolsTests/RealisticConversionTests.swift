@@ -7,7 +7,7 @@ import Testing
 @Suite struct RealisticConversionTests {
     /// - Parameter used: the lines that are in the result, or have nothing in them.
     private func check(_ text: String, used: Set<Int>) throws -> ConvertedConfiguration {
-        let converted = try ConvertedConfiguration(converting: text)
+        let converted = try ConvertedConfiguration(converting: Array(text.utf8))
         let named = Set(converted.notes.map(\.line))
         let count = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).count
         for line in 1...count where !named.contains(line) && !used.contains(line) {

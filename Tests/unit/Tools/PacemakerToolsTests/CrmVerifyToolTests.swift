@@ -28,6 +28,11 @@ private let faulty = "crm_verify: Errors found during check: config not valid\n"
         #expect(verify(cib(resources: web)) == ToolRun(code: 0, output: "", error: ""))
     }
 
+    @Test func fileThatExceedsALimitOfTheClusterIsAnError() {
+        let outcome = verify(cib(constraints: "<rsc_location id='l' rsc-pattern='a{5000}' node='n1' score='1'/>"))
+        #expect(outcome.code == 78 && outcome.error.hasPrefix("cib.xml:5: rsc-pattern exceeds the limit"))
+    }
+
     @Test func fencingEnabledWithoutFenceDeviceIsAnError() {
         #expect(verify(cib(options: "")).error == faulty + "-V may provide more details\n")
         #expect(

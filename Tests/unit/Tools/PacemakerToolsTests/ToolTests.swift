@@ -25,7 +25,10 @@ func run(
             written.withLock { $0[path] = text }
             return true
         },
-        read: { path in files[path].map { Array($0.utf8) } }, clusterCIB: { cluster },
+        read: { path throws(CommandFailure) in
+            guard let text = files[path] else { throw CommandFailure(.noInput, "cannot open \(path)") }
+            return Array(text.utf8)
+        }, clusterCIB: { cluster },
         clock: { (1_772_625_600, 3600) })
     let code = tool(words, host)
     return written.withLock { ToolRun(code: code, output: $0["output"] ?? "", error: $0["error"] ?? "") }

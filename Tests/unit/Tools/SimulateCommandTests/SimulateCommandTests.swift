@@ -1,3 +1,4 @@
+import Foundation
 import SimulateCommand
 import Testing
 import ToolSupport
@@ -41,6 +42,16 @@ import ToolSupport
     @Test func quorumOptionAloneDoesNotCountAsInjectedClusterEvent() throws {
         #expect(try SimulateOptions(arguments: ["-q", "1"]).injections.isEmpty)
         #expect(try !SimulateOptions(arguments: ["-q", "1", "-u", "n"]).injections.isEmpty)
+    }
+
+    @Test(arguments: [("a{5}", Int32(0)), ("a{5000}", 78)])
+    func fileIsHeldToTheLimitsOfACluster(pattern: String, status: Int32) throws {
+        let file = FileManager.default.temporaryDirectory.appending(path: "limits-\(UUID().uuidString).xml")
+        defer { try? FileManager.default.removeItem(at: file) }
+        let location = "<rsc_location id='l' rsc-pattern='\(pattern)' node='n1' score='1'/>"
+        try "<cib validate-with='none'><configuration><constraints>\(location)</constraints></configuration></cib>"
+            .write(to: file, atomically: true, encoding: .utf8)
+        #expect(runSimulateCommand(arguments: ["-Q", "-x", file.path()]) == status)
     }
 
     @Test func crmSimulateExitCodeIdentifiesTheKindOfError() {

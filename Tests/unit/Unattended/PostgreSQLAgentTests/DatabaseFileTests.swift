@@ -1,7 +1,9 @@
+import Basics
 import Glibc
 import Linux
 import NodeSupport
 import PostgreSQLRules
+import TestSupport
 import Testing
 
 @testable import PostgreSQLAgent
@@ -35,6 +37,40 @@ import Testing
         try #require(mkfifo(pipe, 0o600) == 0)
         #expect(throws: (any Error).self) { try self.directory.configure(["port": "1"]) }
         #expect(throws: (any Error).self) { try self.server.files.admit([]) { _ in pipe } }
+    }
+
+    @Test func filesWithWindowsLineEndsAndLatin1KeepTheirOtherLines() throws {
+        try write("postgresql.auto.conf", "port = 1\r\nwork_mem = '8MB'\r\n")
+        try directory.configure(["port": "2"])
+        #expect(directory.text(of: "postgresql.auto.conf") == "work_mem = '8MB'\nport = '2'\n")
+        let (rules, own) = (directory.absolute("pg_hba.conf"), Array("# caf".utf8) + [0xe9, 13, 10])
+        try File.write(Array("local all x peer # managed by Lockstep\r\n".utf8) + own, to: rules)
+        _ = try server.files.admit([]) { _ in rules }
+        #expect(try File.read(rules) == own)
+        #expect(ServerEnvironment(text: "A = 'x'\r\nB = y\r\n").variables == ["A": "x", "B": "y"])
+    }
+
+    @Test func literalsReadBackAsTheSameScalars() {
+        var random = SeededGenerator(seed: 1)
+        for _ in 0..<500 {
+            let text = awkwardText { random.below($0) }
+            #expect(unquoted(settingLiteral(text), doublesQuotes: true) == Array(text.unicodeScalars))
+            let word = String(ConnectionString(["a": "'" + text]).text.unicodeScalars.dropFirst(2))
+            #expect(unquoted(word, doublesQuotes: false) == Array(("'" + text).unicodeScalars))
+            #expect(!settingLiteral(text).hasLineEnd)
+        }
+    }
+
+    /// Reads a string in single quotes as PostgreSQL does. Returns `nil` if it ends early.
+    private func unquoted(_ literal: String, doublesQuotes: Bool) -> [Unicode.Scalar]? {
+        var rest = literal.unicodeScalars.dropFirst().dropLast()
+        var result: [Unicode.Scalar] = []
+        while let scalar = rest.popFirst() {
+            if scalar == "'", !doublesQuotes || rest.popFirst() != "'" { return nil }
+            guard let next = scalar == "\\" ? rest.popFirst() : scalar else { return nil }
+            result.append(scalar == "\\" && next == "n" ? "\n" : scalar == "\\" && next == "r" ? "\r" : next)
+        }
+        return result
     }
 
     @Test func placeholdersTakeNumbersButAreNoTimelines() throws {
@@ -114,6 +150,23 @@ import Testing
         #expect(try copy.problems(memory) == [])
         try write(file, "/proc\n\(top)")
         #expect(try copy.problems(memory).first?.hasPrefix("the volume \(top) is not mounted") == true)
+    }
+
+    @Test func labelOfALaterReleaseIsNeitherReplacedNorRemoved() throws {
+        let text = "format=3 holder=n1\n"
+        try write("lockstep.label", text)
+        for label in [nil, DataLabel(node: "n1", copy: "1", era: 1)] {
+            #expect(throws: NewerFormat.self) { try directory.setLabel(label) }
+        }
+        #expect(directory.text(of: "lockstep.label") == text)
+    }
+
+    @Test func serverKeepsTheVariablesThatItsSetupHasStoredInTheFirstFormat() throws {
+        let stored = try File.read("\(checkout)/Tests/samples/8e4405f8/synchronous/main.environment")
+        try File.write(stored, to: directory.path + ".environment")
+        #expect(server.environment["SITE"] == "east")
+        try write("environment", "SITE = 'west'")
+        #expect(server.environment["SITE"] == "west")
     }
 
     @Test func previousReleaseInATablespaceIsNotPartOfTheDatabase() throws {

@@ -58,7 +58,7 @@ struct SchemaExplanation {
             }
             let values = allowed.values.map { GrammarValue($0, defines: defines) }
             if !values.contains(where: { $0.accepts(attribute.value) }) {
-                return "\(element.title) has \(attribute.name)=\"\(attribute.value)\": expected "
+                return "\(element.title) has \(quotedSetting(attribute.name, attribute.value)): expected "
                     + listed(values.flatMap(\.expectations))
             }
         }

@@ -10,6 +10,7 @@ package struct ConfigurationReview {
     let configuration: XMLElement
     let status: XMLElement?
     let hasQuorum: Bool
+    let nodeCount: Int
     let index: ConfigurationIndex
     let options: [String: XMLElement]
     /// The IDs of the resources inside clones and bundles that have no operation history yet. A constraint that names
@@ -24,6 +25,7 @@ package struct ConfigurationReview {
         configuration = root.child("configuration") ?? XMLElement("configuration")
         status = root.child("status")
         hasQuorum = root["have-quorum"].flatMap { Bool(flagText: $0) } ?? false
+        nodeCount = configuration.child("nodes")?.children("node").count ?? 0
         index = ConfigurationIndex(configuration)
         let recorded = Self.recorded(in: status)
         membersWithoutHistory = status == nil ? [] : Self.members(in: configuration).subtracting(recorded)

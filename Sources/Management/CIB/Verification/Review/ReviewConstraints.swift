@@ -53,21 +53,21 @@ extension ConfigurationReview {
         if let pattern = constraint["rsc-pattern"], !Self.isBalanced(pattern) {
             error(
                 "unpack_simple_location",
-                "Ignoring constraint '\(id)' because rsc-pattern has invalid value '\(pattern)'", constraint)
+                "Ignoring constraint '\(id)' because rsc-pattern has invalid value '\(Excerpt.of(pattern))'", constraint
+            )
         }
         let roles = ["stopped", "started", "promoted", "unpromoted", "master", "slave"]
         for rule in constraint.children("rule") {
-            guard let role = rule["role"], !roles.contains(role.lowercased()) else { continue }
+            guard let role = rule["role"].map({ Excerpt.of($0) }), !roles.contains(role.lowercased()) else { continue }
             error("text2role", "Unknown role: \(role)", rule)
             error("generate_location_rule", "Bad role specified for \(rule.id ?? ""): \(role)", rule)
         }
-        let nodes = configuration.child("nodes")?.children("node") ?? []
         constraint.forEachDescendant { element in
             guard element.name == "date_expression" else { return }
             for text in ["start", "end"].compactMap({ element[$0] }) {
                 guard let reason = DateCheck.refusal(of: text) else { continue }
                 // Pacemaker logs this once per node and continues.
-                for _ in nodes { error("parse_date", reason, element, isFault: false) }
+                for _ in 0..<nodeCount { error("parse_date", reason, element, isFault: false) }
             }
         }
     }

@@ -6,21 +6,25 @@ extension ConfigurationReview {
     mutating func reviewOperations() {
         configuration.child("resources")?.forEachDescendant { resource in
             guard resource.name == "primitive" else { return }
-            let operations = resource.child("operations")?.children("op") ?? []
-            for operation in operations { review(operation, of: resource, among: operations) }
+            var firsts: [String: XMLElement] = [:]
+            for operation in resource.child("operations")?.children("op") ?? [] {
+                let key = "\(operation["name"] ?? "") \(Self.interval(operation))"
+                let first = firsts[key] ?? operation
+                firsts[key] = first
+                review(operation, of: resource, first: first)
+            }
         }
     }
 
-    private mutating func review(_ operation: XMLElement, of resource: XMLElement, among operations: [XMLElement]) {
+    /// - Parameter first: The resource's first operation with the same name and interval.
+    private mutating func review(_ operation: XMLElement, of resource: XMLElement, first: XMLElement) {
         let id = operation.id ?? ""
         let name = operation["name"] ?? ""
         let interval = Self.interval(operation)
         if interval > 0, ["start", "stop", "promote", "demote", "migrate_to", "migrate_from", "notify"].contains(name) {
             error("is_recurring_history", "Ignoring \(id) because \(name) action cannot be recurring", operation)
         }
-        if interval > 0,
-            let first = operations.first(where: { $0["name"] == name && Self.interval($0) == interval }), first.id != id
-        {
+        if interval > 0, first.id != operation.id {
             // Pacemaker reports this twice: once for the nodes where the resource is active and once for the others.
             for _ in 0..<2 {
                 error(
@@ -50,7 +54,8 @@ extension ConfigurationReview {
             error("parse_date", reason, operation)
             error(
                 "unpack_interval_origin",
-                "Ignoring 'interval-origin' for operation '\(id)' because '\(origin)' is not valid", operation)
+                "Ignoring 'interval-origin' for operation '\(id)' because '\(Excerpt.of(origin))' is not valid",
+                operation)
         }
     }
 

@@ -9,7 +9,7 @@ extension ConfigurationReview {
             else { continue }
             error(
                 "cluster_option_value",
-                "Using default value for cluster option '\(name)' because '\(value)' is invalid", pair)
+                "Using default value for cluster option '\(name)' because '\(Excerpt.of(value))' is invalid", pair)
         }
         if options["stonith-action"]?["value"] == "poweroff" {
             warn(

@@ -96,7 +96,8 @@ private struct ResourceReview {
     private mutating func checkMeta(
         _ meta: [String: XMLElement], _ resource: XMLElement, _ id: String, isDevice: Bool, top: XMLElement
     ) {
-        func value(_ name: String) -> String? { meta[name]?["value"] }
+        // The messages quote these values, and a valid one is a short word.
+        func value(_ name: String) -> String? { meta[name]?["value"].map { Excerpt.of($0) } }
         if value("restart-type") == "restart" {
             report.warnOnce(
                 "restart-type", "pe__unpack_resource",
@@ -177,8 +178,7 @@ private struct ResourceReview {
             isUnusable = true
             return
         }
-        let nodes = report.configuration.child("nodes")?.children("node").count ?? 0
-        let count = max(1, min(number("clone-max") ?? nodes, 1000))
+        let count = max(1, min(number("clone-max") ?? report.nodeCount, 1000))
         var standards: [(String, String)] = []
         child.forEachDescendant {
             if $0.name == "primitive", let kind = $0["class"] { standards.append(($0.id ?? "", kind)) }

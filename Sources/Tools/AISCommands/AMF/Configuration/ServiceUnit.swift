@@ -1,4 +1,5 @@
 internal import AISServices
+internal import Basics
 
 /// A `safAmfNode` block.
 struct AMFNode {
@@ -154,5 +155,5 @@ func distinguishedName(_ blocks: [Entry]) -> String { blocks.map { "\($0.key)=\(
 /// Quotes a word, if necessary, for both the shell and crmsh syntax.
 func shellWord(_ word: Substring) -> String {
     if !word.isEmpty, word.allSatisfy({ $0.isAllowedInName || "/:,=".contains($0) }) { return String(word) }
-    return "'" + word.unicodeScalars.map { $0 == "'" ? "'\\''" : String($0) }.joined() + "'"
+    return "'" + word.escaping(["'": "'\\''"]) + "'"
 }

@@ -20,14 +20,13 @@ import XMLTree
     }
 
     private func record(
-        in document: CIBDocument, after operation: CIBOperation, by client: String = "cibadmin",
-        isProtected: Bool = true
+        in document: CIBDocument, after operation: CIBOperation, by client: String = "cibadmin"
     )
         throws -> ReplicationRecord?
     {
         var (document, origin) = (document, testOrigin)
         origin.client = client
-        try document.apply(CIBChange([operation], isFromClient: true, origin: origin), protectsRecords: isProtected)
+        try document.apply(CIBChange([operation], isFromClient: true, origin: origin))
         return ReplicationRecord(of: "db", in: document.configuration)
     }
 
@@ -36,8 +35,6 @@ import XMLTree
         #expect(try record(in: document(Self.new), after: saved) == Self.new)
         #expect(try record(in: document(nil), after: saved) == nil)
         #expect(try record(in: document(Self.new), after: .erase) == Self.new)
-        // A member with 1.0.0 would apply the change as it is, and all copies must stay equal.
-        #expect(try record(in: document(Self.new), after: saved, isProtected: false) == Self.old)
     }
 
     @Test func recordCanBeDeletedOnlyAfterItsResource() throws {

@@ -1,0 +1,1 @@
+00e7fff9d2906e998dade1eda02325d6

@@ -1,0 +1,1 @@
+dd8b9d10c5bb96ef6699ca32e743d0b2

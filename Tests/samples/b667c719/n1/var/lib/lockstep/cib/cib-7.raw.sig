@@ -1,0 +1,1 @@
+f93faf09eda33dc6cb58935ae426801e

@@ -1,0 +1,1 @@
+ffc6c2a26c8dcdfe093702b1a646c995
