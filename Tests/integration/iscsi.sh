@@ -15,7 +15,7 @@ truncate -s 64M "$scratch/shared/disk"
 node_mounts='tgtd'
 start_pair
 
-# Without allowed_initiators the agent admits no initiator, on every cluster: findings/iscsitarget-on-tgt-admits-nobody.sh.
+# Without allowed_initiators the agent admits no initiator, on every cluster: docs/development/workarounds.md.
 cat >"$scratch/lines" <<LINES
 primitive fence-n1 stonith:fence_lockstep_demo params root=$scratch/n1 pcmk_host_list=n1
 primitive fence-n2 stonith:fence_lockstep_demo params root=$scratch/n2 pcmk_host_list=n2

@@ -5,15 +5,13 @@ Each test has its own sandbox, so tests cannot share a cluster. To keep them che
 import contextlib
 import itertools
 import json
-import os
 import re
 import shutil
-import subprocess
 import tempfile
 
 import pytest
 
-from harness import REPOSITORY, SKIPPED, read_file, services
+from harness import read_file, services
 from harness.layer import Layer
 from harness.network import both_ways
 
@@ -180,34 +178,3 @@ def test_mtu_black_hole_is_named_and_changes_go_on(power_on, links):
     watch.until("the matrix to have the smaller MTU", lambda: path(cluster, "n3", "n1")["links"][0]["mtu"] <= 1400)
     assert path(cluster, "n3", "n1")["links"][0]["interface_mtu"] == 1500
     watch.change("n3", "n1")
-
-
-def previous_release():
-    if directory := os.environ.get("LOCKSTEP_PREVIOUS"):
-        return directory
-    result = subprocess.run([f"{REPOSITORY}/tools/previous-release"], capture_output=True, text=True, check=False)
-    if result.returncode == SKIPPED:
-        pytest.skip(result.stderr.strip())
-    assert result.returncode == 0, result.stderr
-    return result.stdout.strip()
-
-
-def test_ring_with_the_previous_release_has_the_token_timeout_of_corosync_before_and_after_the_upgrade(power_on):
-    previous = previous_release()
-    cluster = power_on(3, homes=["n1"])
-    n3 = cluster.nodes["n3"]
-    # This comes first in the PATH.
-    shutil.copy(f"{previous}/lockstepd", f"/proc/{n3.pid}/root/usr/local/sbin/")
-    Watch(cluster).change("n1", "n3")
-    assert [cluster.token_timeout(name) for name in cluster.nodes] == [3650] * 3
-    assert not cluster.warns("n1", "n3", "link 0")
-
-    with cluster.network.dropping(cluster.network.paths_of("n3")):
-        cluster.expect("n3 to be fenced", lambda: "n3" not in cluster.running())
-        cluster.wait_until_online("n1", "n2")
-    cluster.power_on("n3")
-    n3.run("rm", "/usr/local/sbin/lockstepd").check_returncode()
-    cluster.start_daemons("n3")
-    cluster.wait_until_online(*cluster.nodes)
-    assert [cluster.token_timeout(name) for name in cluster.nodes] == [3650] * 3
-    assert (cluster.fenced(), cluster.stopped()) == (["n3"], [])

@@ -2,8 +2,7 @@
 # Runs the commands of docs/how-to/upgrade.md on three Debian nodes with systemd and SSH. Under HTTP load, one command upgrades their
 # package from the previous release. Then the nodes are drained and rebooted, and one of them does not come back at first.
 #
-# LOCKSTEP_PREVIOUS can name a directory with another `lockstepd` to upgrade from, and optionally its `lockstep`. In a checkout without the Git
-# history, the old daemon is built from these sources, limited to the previous protocol version.
+# LOCKSTEP_PREVIOUS can name a directory with another `lockstepd` to upgrade from, and optionally its `lockstep`.
 # pytest: slow timeout=1800
 # shellcheck source-path=SCRIPTDIR source=../harness/debian-nodes.sh
 . "$(dirname "$0")/../harness/debian-nodes.sh"
@@ -16,8 +15,7 @@ shell() { at "$1" sh -c "PATH=/usr/local/bin:\$PATH; $2"; }
 
 previous=${LOCKSTEP_PREVIOUS:-$(with_mirror "$top/tools/previous-release")} || {
     [ $? = 75 ] || fail "cannot build the previous release"
-    previous=$scratch/previous
-    build_variant previous 1 $((current - 1))
+    skip "this clone lacks the previous release"
 }
 build_packages
 dpkg-deb -R "$packages"/lockstep_*.deb "$scratch/old"

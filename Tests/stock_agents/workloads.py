@@ -7,7 +7,7 @@ from harness.lab import SERVICE_ADDRESS
 
 PG_BIN = max(glob.glob("/usr/lib/postgresql/*/bin"), default="")
 MARIADB_DATA = next(iter(glob.glob("/var/lib/mariadb")), "/var/lib/mysql")
-# See findings/squid-agent-misses-its-server-behind-a-link.sh.
+# See docs/development/workarounds.md.
 SQUID = os.path.realpath("/usr/sbin/squid")
 MONITOR = "op monitor interval=5s"
 ADDRESS = f"primitive address ocf:heartbeat:IPaddr2 params ip={SERVICE_ADDRESS} cidr_netmask=24 {MONITOR}\n"
@@ -85,7 +85,7 @@ INFRASTRUCTURE = Workload(
      "/etc/bind/named.conf": 'options { directory "/var/cache/bind"; recursion no; dnssec-validation no; };\n'
                              'zone "localhost" { type primary; file "/etc/bind/localhost"; };\n',
      "/etc/bind/localhost": "$TTL 1h\n@ SOA localhost. root.localhost. 1 1h 1h 1w 1h\n@ NS localhost.\n@ A 127.0.0.1\n"},
-    # See findings/rsyncd-cannot-start-after-a-crash.sh.
+    # See docs/development/workarounds.md.
     repair="pgrep -x rsync || rm -f /run/rsyncd.pid")
 
 MARIADB_USERS = """set sql_log_bin=0;
@@ -123,7 +123,7 @@ PGSQL = Workload(
                 f"master_ip={SERVICE_ADDRESS} restore_command=false tmpdir=/var/local/pg-agent xlog_check_count=1"),
     {"postgres": 5432},
     {"/etc/tmpfiles.d/pg.conf": "d /run/postgresql 2775 postgres postgres\n",
-     # Without this, the agent does not work with Pacemaker 2.1.5; see findings/pacemaker-misreads-a-negative-promotion-score.sh.
+     # Without this, the agent does not work with Pacemaker 2.1.5; see docs/development/workarounds.md.
      "/etc/wrapper": '#!/bin/sh\nif [ "$1" = -p ]; then shift; set -- --promotion "$@"; fi\nexec /usr/libexec/crm_attribute "$@"\n'},
     f"""if [ $number = 1 ]; then
         install -d -o postgres /run/lab/pg; {AS_POSTGRES}/initdb --no-sync /run/lab/pg
