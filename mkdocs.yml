@@ -104,6 +104,8 @@ nav:
           - reference/http-api.md
           - reference/c-libraries.md
           - reference/packages.md
+          - reference/input-limits.md
+          - reference/stored-formats.md
           - reference/growth.md
           - reference/glossary.md
       - Compatibility:
@@ -142,6 +144,8 @@ nav:
       - development/modules.md
       - development/testing.md
       - development/scenarios.md
+      - Comparing with Pacemaker: development/comparing-with-pacemaker.md
+      - development/workarounds.md
       - development/protocol.md
       - development/holdings.md
       - development/joining.md

@@ -12,7 +12,7 @@ info:
     cluster option `enable-acl` is true, members of `haclient` get 403 for anything that their ACLs do not allow (see
     docs/how-to/access.md). Root and `hacluster` can act with another user's permissions by sending the header `Lockstep-User: NAME`.
 
-    A client has one minute to finish sending a request, and one minute to read the response. docs/how-to/access.md lists the limits
+    A client has one minute to finish sending a request, and one minute to read the response. docs/reference/input-limits.md lists the limits
     on the size and cost of a request.
 servers:
   - url: http://localhost
@@ -640,7 +640,7 @@ components:
               running: { type: boolean, description: Whether a running node receives packets from it }
         paths:
           type: array
-          description: What each running node measures toward each other node. Corosync and Lockstep 1.0.0 report nothing.
+          description: What each running node measures toward each other node. Nodes that run Corosync report nothing.
           items:
             type: object
             properties:
