@@ -211,6 +211,7 @@ systemd-sysusers /usr/lib/sysusers.d/lockstep-witness.conf || :
 %dir /etc/corosync
 %dir /etc/corosync/uidgid.d
 %dir /usr/lib/lockstep
+%dir /usr/lib/systemd/system/libpod-.scope.d
 %dir /usr/lib/ocf/resource.d/lockstep
 %dir /usr/share/lockstep
 %dir /usr/share/lockstep/monitoring
