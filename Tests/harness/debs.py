@@ -1,6 +1,7 @@
-"""Downloads Debian packages in the versions that this machine has installed. They are cached like Debian trees."""
+"""Downloads Debian packages, usually in the versions that this machine has installed. They are cached like Debian trees."""
 import glob
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -20,6 +21,16 @@ def fetch(name, version_of=None):
         skip(f"the Debian package {installed} is not installed; run: tools/packages test")
     if not os.path.exists(path := f"{CACHE}/{name}_{version}.deb"):
         _download(name, version, path, installed)
+    return path
+
+
+def fetch_current(name):
+    """Returns the path of the file that APT would install, for a package that must not be installed on this machine."""
+    fields = subprocess.run(["apt-cache", "show", "--no-all-versions", name], capture_output=True, text=True, check=False).stdout
+    if not (version := re.search(r"^Version: (.*)", fields, re.MULTILINE)):
+        skip(f"APT does not know the package {name}; run: apt-get update")
+    if not os.path.exists(path := f"{CACHE}/{name}_{version[1]}.deb"):
+        _download(name, version[1], path, name)
     return path
 
 

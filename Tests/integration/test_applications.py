@@ -304,8 +304,7 @@ def test_containers_keep_their_data_and_have_one_owner(pair):
 
     assert "It is running on n2" in words(n2, "crm protect --container notes --data local")
     n1.sh("podman start notes")
-    assert "running outside the cluster's control" in words(n1, "crm check survive", status=1)
-    n1.sh("podman kill notes")
+    eventually(lambda: not n1.sh("podman ps --quiet"), "the second copy to be stopped", 120)
     n2.sh("kill -KILL $(podman inspect --format={{.State.ConmonPid}} notes); crm resource restart notes; podman exec notes true")
     n2.sh("crm --wait resource stop notes; podman rm notes; crm --wait resource start notes || :")
     assert "cannot find the container notes" in words(n2, "crm status") and not n2.sh("podman ps --all --quiet")

@@ -87,12 +87,14 @@ def test_two_nodes_cannot_both_start_a_unit_by_hand(pair):
         assert len(active_on(pair, "app")) <= 1
 
 
-def test_any_unit_can_have_a_gate_and_none_is_left_behind(pair):
+def test_configured_unit_has_a_gate_and_none_is_left_behind(pair):
     n1, n2 = pair.hosts
     add_service(pair, "app")
     pair.configure("primitive app systemd:app op monitor interval=10s\nlocation home app 10: n1")
-    assert gates(pair) == []
-    n1.sh("crm resource meta app set start-gate true")
+    eventually(lambda: gates(pair) == ["n1", "n2"], "the gates")
+    n1.sh("crm resource meta app set start-gate false")
+    eventually(lambda: gates(pair) == [], "the gates to go")
+    n1.sh("crm resource meta app delete start-gate")
     eventually(lambda: gates(pair) == ["n1", "n2"], "the gates")
     n1.sh("crm check survive || :; systemctl restart app")
     n2.sh("! systemctl start app; systemctl stop lockstepd; lockstep-unit-names off")

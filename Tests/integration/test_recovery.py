@@ -60,8 +60,7 @@ def test_upgrade_reload_and_unmanaged_command_leave_the_service_on_its_node(pair
     assert "maintenance" not in n1.sh("crm configure show app")
     # The same hook may run on both nodes.
     process = n1.sh("systemctl show --property MainPID app")
-    n2.sh("crm resource run-unmanaged app systemctl restart app")
-    eventually(lambda: not n2.is_active("app"), "the second copy to be stopped")
+    assert "Assertion failed" in n2.sh("! crm resource run-unmanaged app systemctl restart app 2>&1") and not n2.is_active("app")
     assert n1.sh("systemctl show --property MainPID app") == process
     assert failures(n1) == []
 

@@ -69,7 +69,7 @@ def test_units_that_keep_dying_move_to_the_other_node(pair):
     add_unit(pair, "looping.service", '[Service]\nExecStart=/bin/sh -c "test ! -e /run/broken && exec sleep infinity"\n')
     # This file takes precedence over the cluster's drop-in.
     n1.sh(r"""mkdir /etc/systemd/system/looping.service.d; cd /etc/systemd/system/looping.service.d
-        printf '[Service]\nRestart=always\nRestartSec=5\n' >override.conf; systemctl daemon-reload; systemctl start looping""")
+        printf '[Service]\nRestart=always\nRestartSec=5\n' >zzz.conf; systemctl daemon-reload; systemctl start looping""")
     pair.configure("""
         primitive early systemd:early op monitor interval=1h meta migration-threshold=INFINITY
         primitive looping systemd:looping op monitor interval=1h meta migration-threshold=1
@@ -99,8 +99,9 @@ def test_restarts_of_units_and_of_systemd_are_no_failures(pair):
 def test_second_copy_is_stopped_and_the_first_is_left_alone(pair):
     n1, n2 = pair.hosts
     add_unit(pair, "app.service", SLEEPER + "Restart=always\n[Install]\nWantedBy=multi-user.target\n")
-    n1.sh("systemctl start app")
-    pair.configure("primitive app systemd:app op monitor interval=1h\nlocation home app 10: n1")
+    n1.write("/etc/systemd/system/app.service.d/override.conf", "[Service]\nRestart=always\n")
+    n1.sh("systemctl daemon-reload; systemctl start app")
+    pair.configure("primitive app systemd:app op monitor interval=1h meta start-gate=false\nlocation home app 10: n1")
     eventually(lambda: setting(n1, "app", "Restart") == "no", "the adopted unit to get the drop-in")
     first = setting(n1, "app", "MainPID")
     n2.run("systemctl", "start", "app")
@@ -124,7 +125,7 @@ def test_second_copy_is_stopped_and_the_first_is_left_alone(pair):
 def test_unit_that_was_moved_by_hand_in_maintenance_does_not_run_twice(pair):
     n1, n2 = pair.hosts
     add_unit(pair, "app.service", "[Service]\nExecStart=/bin/sh -c 'flock -n /run/lab/lock sleep infinity || touch /run/lab/twice'\nExecStop=/bin/sleep 1\n")
-    pair.configure("primitive app systemd:app op monitor interval=1h\nlocation home app 10: n1")
+    pair.configure("primitive app systemd:app op monitor interval=1h meta start-gate=false\nlocation home app 10: n1")
     for begin, end in (("maintenance on", "maintenance off"), ("node maintenance n1", "node ready n1")):
         n1.sh(f"crm --wait {begin}; systemctl stop app")
         n2.sh(f"systemctl start app; crm {end}")

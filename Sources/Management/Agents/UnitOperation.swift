@@ -29,8 +29,10 @@ package struct UnitOperation: Sendable, Equatable {
     package var isMonitored = true
     /// The ID of the resource, if the operation may stop the unit.
     package var resource: String?
-    /// Whether a stop also ends the processes that the unit's `KillMode` spares.
+    /// Whether a stop also ends the unit's `UnitParts`, and the processes that its `KillMode` spares.
     package var endsLeftovers = false
+    /// The units of all resources. The cluster decides about those itself, even if they are parts of this one.
+    package var resourceUnits: Set<String> = []
 
     package init(_ kind: Kind, unit: String, usesUnitTimeout: Bool = false) {
         self.kind = kind

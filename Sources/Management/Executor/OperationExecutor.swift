@@ -185,6 +185,7 @@ package struct OperationExecutor: Sendable {
         let endsRecurring =
             settings.servesIPCClients ? request.operation == "stop" && request.interval == .zero : request.changesState
         if endsRecurring, !request.isServiceReload { effects += queue.cancelRecurring() }
+        effects += queue.abortPatrolProbe()
         var alternatives: [OperationRequest] = []
         let isArrival = request.operation == "migrate_from" && inventory[request.resource]?.holdsMigratedCopy == true
         if ["stop", "demote"].contains(request.operation) || isArrival || request.isServiceReload
@@ -445,7 +446,7 @@ package struct OperationExecutor: Sendable {
     /// Enters a result in the inventory, which may correct its parameters.
     private mutating func record(_ result: inout OperationResult) -> [Effect] {
         let request = result.request
-        guard !settings.servesIPCClients, !result.confirmsHistory, !request.isServiceReload,
+        guard !settings.servesIPCClients, !result.confirmsHistory, !request.isServiceReload, !request.isPatrol,
             request.operation != "notify"
         else { return [] }
         // Most probes find nothing.
@@ -520,6 +521,12 @@ package struct OperationExecutor: Sendable {
 extension OperationExecutor {
     /// Whether any operation is running or queued. Recurring operations between runs do not count.
     package var isBusy: Bool { resources.values.contains(where: \.isBusy) }
+
+    /// Returns whether the node has nothing of a resource to stop, and no operation for it.
+    package func isAtRest(_ resource: String) -> Bool {
+        resources[resource] == nil && inventory[resource]?.needsStop != true
+            && !interrupted.resources.contains(resource)
+    }
 
     /// The recurring operations of a resource, sorted by operation and interval.
     package func recurringOperations(of resource: String) -> [OperationKey] {

@@ -116,6 +116,8 @@ struct OperationInvocation {
             kind, unit: request.agent.unitName, usesUnitTimeout: request.usesUnitTimeout)
         if [.stop, .probe, .stoppingProbe].contains(kind) {
             invocation.unitOperation?.resource = request.resource
+            invocation.unitOperation?.endsLeftovers =
+                request["CRM_meta_clone"] == nil && !isVitalUnit(request.agent.unitName) && !settings.servesIPCClients
         }
         invocation.unitOperation?.isMonitored = request["CRM_meta_" + UnitOperation.unmonitoredFlag] != "true"
         return .success(invocation)

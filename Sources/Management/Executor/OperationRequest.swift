@@ -24,6 +24,8 @@ package struct OperationRequest: Sendable, Equatable {
 
     /// The transition key of the probes that no transition has asked for.
     package static let ownProbeKey = "0:-1:7:00000000-0000-0000-0000-000000000000"
+    /// The transition key of the probes and stops with which a node deals with a second copy by itself.
+    package static let patrolKey = "0:-2:0:00000000-0000-0000-0000-000000000000"
 
     package init(
         resource: String, agent: AgentReference, operation: String, attributes: [XMLElement.Attribute],
@@ -60,6 +62,9 @@ package struct OperationRequest: Sendable, Equatable {
     }
 
     package var isProbe: Bool { operation == "monitor" && interval == .zero }
+
+    /// Whether it has the `patrolKey`. Neither the history nor the inventory learns of such an operation.
+    package var isPatrol: Bool { transitionKey == Self.patrolKey }
 
     /// For a probe that confirms `UnverifiedHistory`, the kind of resource; otherwise `nil`.
     var verifies: UnverifiedHistory.Subject? { self[UnverifiedHistory.probeAttribute].flatMap { .init(rawValue: $0) } }

@@ -305,6 +305,16 @@ struct ResourceOperations: Sendable {
         return removeAll(where: \.isRecurring) ?? []
     }
 
+    /// Ends a search for a second copy, so that no operation of the cluster waits for it.
+    mutating func abortPatrolProbe() -> [Effect] {
+        guard
+            let index = operations.firstIndex(where: { $0.request.isPatrol && $0.request.isProbe && !$0.isCancelled }),
+            let run = operations[index].run
+        else { return [] }
+        operations[index].isCancelled = true
+        return [.terminate(run)]
+    }
+
     mutating func cancelQueuedAndRecurring() -> [Effect] { removeAll { $0.isRecurring || $0.running == nil } ?? [] }
 
     private mutating func removeAll(where isMeant: (Operation) -> Bool) -> [Effect]? {

@@ -217,6 +217,8 @@ package struct ResourceManagerNode: Sendable {
         case .action(let key): perform(transitions.actionTimedOut(key, in: cluster))
         case .attribute(let name): perform(attributes.dampeningElapsed(name, in: cluster))
         case .readiness: perform(tasks.readinessIsDue(isClusterIdle: activity == .idle, in: cluster))
+        case .gates: perform(tasks.gatesAreDue(in: cluster))
+        case .patrol: perform(operations.patrolIsDue(isClusterIdle: activity == .idle, in: cluster))
         case .notifications: tellNotifications(.timerFired)
         case .outages: alerts.outages.timerFired()
         case .heartbeat: perform(channel.heartbeatDue())

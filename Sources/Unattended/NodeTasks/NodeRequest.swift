@@ -25,6 +25,7 @@ package enum NodeRequest {
     /// `before` is in microseconds since 1970.
     case lastLines(instance: String, before: Int64)
     case readiness
+    case gates
     case inspect(primitives: [String], in: XMLElement)
     case unit(UnitChange, String)
     case request(targets: [String], timeout: Duration)
@@ -40,6 +41,7 @@ package enum NodeRequest {
         case .log(let primitives): NodeTask(.log, primitives)
         case .lastLines(let instance, let time): NodeTask(.lastLines, [instance, String(time)])
         case .readiness: NodeTask(.readiness)
+        case .gates: NodeTask(.gates)
         case .inspect(let primitives, let configuration): NodeTask(.inspect, primitives, input: configuration.compact())
         case .unit(let change, let unit): NodeTask(.unit, [change.rawValue, unit])
         case .request(let targets, let timeout):
@@ -72,6 +74,7 @@ package enum NodeRequest {
         case .log: self = .log(primitives: task.arguments)
         case .lastLines: self = .lastLines(instance: first, before: Int64(second) ?? .max)
         case .readiness: self = .readiness
+        case .gates: self = .gates
         case .inspect: self = .inspect(primitives: task.arguments, in: try XMLElement(parsing: Array(task.input.utf8)))
         case .unit: self = .unit(try need(UnitChange(rawValue: first)), second)
         case .request:

@@ -18,6 +18,8 @@ package struct NodeTask: Sendable, Equatable {
         package static let lastLines = Kind(rawValue: "last-lines")
         /// Brings the gates of the units up to date, and prints a JSON array of `NodeFinding`s about the configured resources.
         package static let readiness = Kind(rawValue: "readiness")
+        /// Only brings the gates up to date. A daemon asks its own node for this.
+        package static let gates = Kind(rawValue: "gates")
         /// Examines the primitives that the arguments name, as the `configuration` element in the input proposes them.
         package static let inspect = Kind(rawValue: "inspect")
         /// Changes whether systemd starts a unit. The arguments are a `NodeRequest.UnitChange` and the unit.

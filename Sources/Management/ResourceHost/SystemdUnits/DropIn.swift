@@ -11,10 +11,11 @@ internal import Synchronization
 ///
 /// - Source: systemd.unit(5), "Before=": units are stopped in reverse order.
 package struct DropIn {
-    static let fileName = "50-lockstep.conf"
-    static let daemonUnit = "lockstepd.service"
+    /// It sorts after the `override.conf` of `systemctl edit`, which may set `Restart=`.
+    static let fileName = "zz-lockstep-runs-this.conf"
+    package static let daemonUnit = "lockstepd.service"
     /// Its stop lasts until the daemon has exited. Only at a shutdown does it have a job.
-    static let handoverUnit = "lockstep-handover.service"
+    package static let handoverUnit = "lockstep-handover.service"
     /// The threads that run operations and that watch units both write these files.
     private static let lock = Mutex(())
 
@@ -30,10 +31,12 @@ package struct DropIn {
     /// because the resource can run without the file.
     @discardableResult package func set(_ control: UnitControl) -> Bool {
         Self.lock.withLock { _ in
+            // A unit that has been running since 1.1.0 has the file under this name.
+            let wasRenamed = unlink(directory + "/50-lockstep.conf") == 0
             guard control != .released else {
                 unlink(path)
                 rmdir(directory)
-                return false
+                return wasRenamed
             }
             var text = "# Present while the cluster manages this unit.\n[Unit]\nBefore=\(Self.handoverUnit)\n"
             if control == .managed, unit.hasSuffix(".service") { text += "[Service]\nRestart=no\n" }
@@ -44,7 +47,7 @@ package struct DropIn {
             try? File.replace(path, with: Array(text.utf8), permissions: .exactly(0o644), isDurable: false)
             // With a constant time, writing the file again after a stop does not make systemd ask for a reload.
             utime(path, [utimbuf(actime: 1, modtime: 1)])
-            return previous != nil
+            return previous != nil || wasRenamed
         }
     }
 }

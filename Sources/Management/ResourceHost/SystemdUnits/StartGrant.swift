@@ -18,6 +18,8 @@ package struct StartGrant {
 
     package init(of unit: String) { path = Self.directory + "/" + unit }
 
+    package var isGiven: Bool { access(path, F_OK) == 0 }
+
     /// If this fails, the start reports the assertion.
     package func give() {
         try? Directory.create(Self.directory, mode: 0o755)

@@ -168,7 +168,10 @@ struct UnitProcedure {
         guard let requested = requests.last else { return requestStop(now) }
         if state.isAtRest { return endLeftovers(state, now) }
         if state.activeState == "deactivating" { return .wait }
-        if let refusal { return .finish(Self.outcome(.genericError, refusal.reason)) }
+        // A part that refuses to be stopped on its own is still stopped with its whole.
+        if let refusal, !state.hasJob || state.isStarting {
+            return .finish(Self.outcome(.genericError, refusal.reason))
+        }
         // While the daemon is being stopped, the job waits for it until systemd has forgotten the drop-in.
         if state.hasJob, usesDropIn, state.hasDropIn, reloads < 3, now - requested > .milliseconds(200) {
             return reload()

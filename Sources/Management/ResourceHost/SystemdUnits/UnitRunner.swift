@@ -3,7 +3,8 @@ internal import Basics
 internal import Glibc
 package import Linux
 
-/// Carries out operations of the `systemd` class on an event loop, without blocking. `UnitProcedure` decides the steps.
+/// Carries out operations of the `systemd` class on an event loop, without blocking. `UnitProcedure` decides the steps,
+/// and `PartSequence` the units that they apply to.
 ///
 /// The completion handler is called exactly once for each run, and never before `run` has returned.
 package final class UnitRunner<Key: Hashable> {
@@ -11,6 +12,7 @@ package final class UnitRunner<Key: Hashable> {
         let operation: UnitOperation
         let began = Instant.now()
         var procedure: UnitProcedure
+        var sequence: PartSequence
         let pauses: PauseMeter
         let completion: (AgentOutcome) -> Void
         /// The call in progress.
@@ -27,7 +29,7 @@ package final class UnitRunner<Key: Hashable> {
     private var granted: Set<String> = []
     private lazy var units = UnitObserver(bus: bus) { [weak self] event in
         guard let self, case .changed(let unit) = event else { return }
-        for (key, run) in runs where run.isWaiting && run.operation.unit == unit { advance(key) }
+        for (key, run) in runs where run.isWaiting && run.sequence.unit == unit { advance(key) }
     }
 
     /// Creates a runner.
@@ -48,7 +50,8 @@ package final class UnitRunner<Key: Hashable> {
     ) {
         let procedure = UnitProcedure(operation, timeout: timeout, usesDropIn: usesDropIns, at: .now())
         runs[key] = Run(
-            operation: operation, procedure: procedure, pauses: loop.measurePauses(), completion: completion)
+            operation: operation, procedure: procedure, sequence: PartSequence(operation), pauses: loop.measurePauses(),
+            completion: completion)
         if let reason = SystemdBus.isBooted ? Self.flaw(in: operation.unit) : SystemdBus.obstacle {
             return finishLater(key, UnitProcedure.outcome(of: operation.kind, withoutUnit: reason))
         }
@@ -91,7 +94,7 @@ package final class UnitRunner<Key: Hashable> {
     private func advance(_ key: Key) {
         interrupt(key)
         guard let run = runs[key] else { return }
-        runs[key]?.call = units.read(run.operation.unit, until: deadline(of: run)) { [unowned self] in
+        runs[key]?.call = units.read(run.sequence.unit, until: deadline(of: run)) { [unowned self] in
             switch $0 {
             case .failure(let failure): finish(key, failure)
             case .success(let unit): takeStep(key, unit)
@@ -102,9 +105,12 @@ package final class UnitRunner<Key: Hashable> {
     private func takeStep(_ key: Key, _ unit: UnitHistory) {
         guard let run = runs[key] else { return }
         runs[key]?.procedure.paused(for: run.pauses.take())
+        runs[key]?.sequence.note(unit.state) { StartGrant(of: $0).isGiven }
         switch runs[key]?.procedure.next(unit, at: .now()) {
         case nil: break
-        case .finish(var outcome):
+        case .finish(let result):
+            forgetIfUnused(part: run.sequence.unit, of: key)
+            guard var outcome = runs[key]?.sequence.conclude(result) else { return beginPart(key) }
             outcome.unitStartTimeout = unit.state.finiteStartTimeout
             if usesDropIns { updateGrant(after: run.operation, outcome.ending) }
             finish(key, outcome)
@@ -116,9 +122,24 @@ package final class UnitRunner<Key: Hashable> {
         }
     }
 
+    private func beginPart(_ key: Key) {
+        guard let run = runs[key] else { return }
+        let now = Instant.now()
+        runs[key]?.procedure = UnitProcedure(
+            run.sequence.operation, timeout: deadline(of: run) - now, usesDropIn: false, at: now)
+        advance(key)
+    }
+
+    private func forgetIfUnused(part: String, of key: Key) {
+        guard runs[key]?.operation.unit != part, units[part]?.shortLife == nil,
+            !runs.contains(where: { $0.key != key && $0.value.sequence.unit == part })
+        else { return }
+        units.forget(part)
+    }
+
     private func call(_ request: UnitProcedure.Request, for key: Key) {
         guard let run = runs[key] else { return }
-        let unit = run.operation.unit
+        let unit = run.sequence.unit
         if [.stop, .stoppingProbe].contains(run.operation.kind) {
             setGrant(of: unit, false)
             if usesDropIns { DropIn(of: unit).set(.released) }

@@ -37,6 +37,8 @@ package struct UnitState: Sendable, Equatable {
     private var tasks: UInt64? = 0
     private var killMode = "control-group"
     private(set) var sendsSIGKILL = true
+    /// Its direct `UnitParts`.
+    private(set) var parts: [String] = []
 
     init() {}
 
@@ -64,6 +66,9 @@ package struct UnitState: Sendable, Equatable {
         }
         if let wanted = properties["WantedBy"], let required = properties["RequiredBy"] {
             isWanted = (wanted.elements + required.elements).contains { $0.text?.hasSuffix(".target") == true }
+        }
+        if properties["ConsistsOf"] != nil {
+            parts = UnitParts.direct { properties[$0]?.elements.compactMap(\.text) ?? [] }
         }
         func timeout(_ microseconds: UInt64) -> Duration? {
             microseconds == 0 || microseconds == .max ? nil : .microseconds(microseconds)
@@ -116,8 +121,7 @@ package struct UnitState: Sendable, Equatable {
         var condition = UnitCondition(isActive: isUp || activeState == "activating")
         if !isLoaded {
             condition.problem = .missing
-        } else if fileState == "enabled", isWanted || !hasGate {
-            // A unit with a gate keeps its aliases, for which systemd calls it enabled.
+        } else if fileState == "enabled", !hasGate {
             condition.problem = .enabled
         } else if fileState == "generated", isWanted, !hasGate {
             condition.problem = .generatedForBoot

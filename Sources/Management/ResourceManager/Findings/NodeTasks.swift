@@ -13,6 +13,7 @@ struct NodeTasks: Sendable {
     private enum Purpose: Equatable {
         case client(NodeID, number: UInt64, NodeTask.Kind)
         case readiness(since: Instant)
+        case gates
         case lastLines(primitive: String)
     }
 
@@ -89,6 +90,12 @@ struct NodeTasks: Sendable {
         running.first { if case .readiness = $0.value { true } else { false } }?.key
     }
 
+    /// Unlike a readiness check, this does not wait for the cluster to be idle, because a unit is unsafe without its gate.
+    mutating func gatesAreDue(in cluster: ClusterView) -> [ComponentEffect] {
+        guard !running.values.contains(.gates) else { return [.emit(.arm(.gates, after: .milliseconds(200)))] }
+        return run(NodeTask(.gates), for: .gates, in: cluster).map { [$0] } ?? []
+    }
+
     // MARK: - Last lines
 
     mutating func operationFailed(of resource: String, in cluster: ClusterView) -> [ComponentEffect] {
@@ -126,6 +133,8 @@ struct NodeTasks: Sendable {
             let text = isSuccess ? output : Self.reason(for: outcome)
             let answer = ManagerMessage.taskFinished(origin: origin, number: number, isSuccess: isSuccess, text: text)
             return (kind == .readiness ? readinessFindings() : []) + [.send(answer)]
+        // The next readiness check reports what has failed.
+        case .gates: return []
         case .readiness(let began):
             schedule.checked(in: cluster.now - began)
             let effects =

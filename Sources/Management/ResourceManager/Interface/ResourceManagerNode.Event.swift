@@ -172,6 +172,10 @@ extension ResourceManagerNode {
         case failureRetry
         /// The next readiness check is due.
         case readiness
+        /// The gates of this node's units are due to be updated.
+        case gates
+        /// The next search for second copies is due.
+        case patrol
         /// This node attribute has been unchanged for its dampening delay.
         case attribute(String)
         /// A CIB write is taking too long, or a failed one is due to be retried.

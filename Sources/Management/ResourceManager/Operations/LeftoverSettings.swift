@@ -17,11 +17,6 @@ struct LeftoverSettings: Sendable {
         }
         deleted.merge(configured) { $1 }
         configured = cluster.values(ofMetaAttribute: "leftover-processes")
-        // `crm protect` promises that nothing of an application runs on two nodes.
-        for each in cluster.primitives(ifAnyUses: DataPolicy.attribute)
-        where each.meta[DataPolicy.attribute] != nil && each.element["class"] == "systemd" && !each.isCloned {
-            if configured[each.id]?.lowercased() != "keep" { configured[each.id] = "terminate" }
-        }
         guard !deleted.isEmpty else { return }
         cluster.configuration.plain.configuration.child("resources")?.forEachDescendant {
             if $0.name == "primitive", let id = $0["id"] { deleted[id] = nil }
@@ -35,8 +30,10 @@ struct LeftoverSettings: Sendable {
             invocation.containment?.leftovers = KnownAgent(containment.agent).leftovers(
                 setting: setting(containment.resource))
         }
-        if let resource = invocation.unitOperation?.resource {
-            invocation.unitOperation?.endsLeftovers = setting(resource)?.lowercased() == "terminate"
+        if let choice = invocation.unitOperation?.resource.flatMap(setting)?.lowercased(),
+            ["terminate", "keep"].contains(choice)
+        {
+            invocation.unitOperation?.endsLeftovers = choice == "terminate"
         }
         return invocation
     }

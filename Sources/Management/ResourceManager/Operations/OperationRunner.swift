@@ -14,6 +14,7 @@ struct OperationRunner: Sendable {
     private(set) var watched = WatchedResources()
     private(set) var units = UnitResources()
     var links = ServiceLinks()
+    private var patrol = CopyPatrol()
     private var leftovers = LeftoverSettings()
     /// By the ID of the primitive. The transition graph does not carry them.
     private var requiredMounts: [String: [String]] = [:]
@@ -53,10 +54,15 @@ struct OperationRunner: Sendable {
             + updateRecoveryFindings()
     }
 
+    mutating func patrolIsDue(isClusterIdle: Bool, in cluster: ClusterView) -> [ComponentEffect] {
+        patrol.timerFired(isClusterIdle: isClusterIdle, executor, in: cluster) + updateRecoveryFindings()
+    }
+
     private mutating func updateRecoveryFindings() -> [ComponentEffect] {
-        let findings = executor.delayedRecoveries.map {
+        let delayed = executor.delayedRecoveries.map {
             NodeFinding(subject: baseName($0.resource), kind: .recoveryDelayed, detail: $0.reason)
         }
+        let findings = delayed + patrol.findings
         guard findings != delayedRecoveries else { return [] }
         delayedRecoveries = findings
         return [.findings(.recoveries, findings)]
@@ -100,6 +106,9 @@ struct OperationRunner: Sendable {
             if let action = invocation.resourceAction, action.operation == "start" {
                 invocation.requiredMounts = requiredMounts[baseName(action.resource)] ?? []
             }
+            if invocation.unitOperation?.resource != nil {
+                invocation.unitOperation?.resourceUnits = units.configuredUnits
+            }
             return [.emit(.runAgent(.executor(id), leftovers.applied(to: invocation)))]
         case .terminate(let id): return [.emit(.terminateAgent(.executor(id)))]
         case .operateDevice(let id, let request):
@@ -120,6 +129,7 @@ struct OperationRunner: Sendable {
             return AgentOutput(result: result, secrets: cluster.secrets).lines.map { .log(.info, $0) } + [
                 ServiceReload.answer(ActionReport(result, at: place))
             ]
+        case .finished(let result) where result.request.isPatrol: return patrol.callFinished(result, at: cluster.now)
         case .abandoned(let request) where request.isServiceReload:
             return [.send(.serviceReloaded(key: request.transitionKey, failure: "the node is shutting down"))]
         case .finished(let result) where remote.map({ RemoteNodeState($0, in: cluster).hasOtherHost }) == true:
@@ -127,19 +137,21 @@ struct OperationRunner: Sendable {
             let isAwaited = inFlight.first(transitionKey: result.request.transitionKey) != nil
             return isAwaited ? [.send(.reported(ActionReport(abandoned: result.request, at: place)))] : []
         case .finished(let result):
+            var patrolEffects: [ComponentEffect] = []
             if remote == nil, executor.unit(of: result.request.agent) == nil {
+                patrolEffects = patrol.operationFinished(result, at: cluster.now)
                 // A `service` may have turned out to be an init script.
                 units.operationRequested(result.request, unit: nil)
             }
             let (unitEffects, isReported) = remote == nil ? units.operationFinished(result, in: cluster) : ([], true)
-            guard isReported else { return unitEffects }
+            guard isReported else { return unitEffects + patrolEffects }
             if remote == nil { watched.operationFinished(result, at: cluster.now) }
             var report = ActionReport(result, at: place)
             // Recording the fail count with the result saves recovery a trip around the ring.
             report.isCounted = true
             let failCount = FailCountUpdates.changes(for: report, inFlight: inFlight, in: cluster)
             return record(result, with: failCount, at: place, in: cluster) + send(report, of: result, in: cluster)
-                + unitEffects
+                + unitEffects + patrolEffects
         case .abandoned(let request):
             // Without a report, the DC would wait and then treat the action as failed.
             if cluster.phase == .departing { return [] }

@@ -9,8 +9,7 @@ import XMLTree
 /// Follows this node's systemd resources, including those that should be stopped here.
 ///
 /// It decides which drop-in each unit needs, and what to do about a unit that is active although the cluster has not
-/// started it. If the resource is healthy on another node, this node stops its own copy, because the scheduler would
-/// restart both. Otherwise it records a probe, and the scheduler decides.
+/// started it. It also has the gates updated when the node takes charge of a unit.
 ///
 /// - Source: docs/reference/systemd-resources.md.
 struct UnitResources: Sendable {
@@ -30,6 +29,8 @@ struct UnitResources: Sendable {
     private var configured: Set<String> = []
     private var unmanaged: Set<String> = []
     private var controls: [String: UnitControl] = [:]
+    /// The units of all primitives of the classes `systemd` and `service`.
+    private(set) var configuredUnits: Set<String> = []
 
     /// Whether any configured resource is of the `systemd` or `service` class.
     var areConfigured: Bool { !configured.isEmpty }
@@ -37,18 +38,26 @@ struct UnitResources: Sendable {
     // MARK: - Drop-ins
 
     mutating func configurationChanged(_ maintenance: EndedMaintenance, in cluster: ClusterView) -> [ComponentEffect] {
-        var (ids, hasUnits) = (Set<String>(), false)
+        var (ids, units) = (Set<String>(), Set<String>())
         let configuration = cluster.configuration.plain.configuration
         configuration.child("resources")?.forEachDescendant { element in
             if element.name == "primitive", let id = element.id { ids.insert(id) }
-            if element["class"] == "systemd" || element["class"] == "service" { hasUnits = true }
+            if element["class"] == "systemd" || element["class"] == "service" {
+                units.insert(AgentReference(.systemd, element["type"] ?? "").unitName)
+            }
         }
+        let hasUnits = !units.isEmpty
         configured = hasUnits ? ids : []
+        configuredUnits = units
+        let formerlyUnmanaged = unmanaged
         unmanaged =
             hasUnits && cluster.reader.isInMaintenance(node: cluster.settings.nodeName) ? ids : maintenance.unmanaged
         entries = entries.filter { configured.contains(baseName($0.key)) }
-        return updateControls()
+        return updateControls() + (formerlyUnmanaged.isSubset(of: unmanaged) ? [] : [Self.gateUpdate])
     }
+
+    /// One update serves all units that are probed together.
+    private static var gateUpdate: ComponentEffect { .emit(.arm(.gates, after: .milliseconds(200))) }
 
     private mutating func updateControls() -> [ComponentEffect] {
         var wanted: [String: UnitControl] = [:]
@@ -61,9 +70,9 @@ struct UnitResources: Sendable {
             }
         }
         defer { controls = wanted }
-        return Set(wanted.keys).union(controls.keys).filter { wanted[$0] != controls[$0] }.sorted().map {
-            .emit(.configureUnit($0, wanted[$0]))
-        }
+        let changed = Set(wanted.keys).union(controls.keys).filter { wanted[$0] != controls[$0] }
+        let hasOtherUnits = changed.contains { wanted[$0] == nil || controls[$0] == nil }
+        return changed.sorted().map { .emit(.configureUnit($0, wanted[$0])) } + (hasOtherUnits ? [Self.gateUpdate] : [])
     }
 
     // MARK: - Operations
@@ -143,8 +152,6 @@ struct UnitResources: Sendable {
         return found.sorted { $0.key < $1.key }.map(\.value)
     }
 
-    private enum Response { case stop, report }
-
     /// A cheap test that spares most probes the evaluation of the whole CIB.
     private func mayRunElsewhere(_ request: OperationRequest, in cluster: ClusterView) -> Bool {
         request["CRM_meta_clone"] == nil
@@ -159,27 +166,14 @@ struct UnitResources: Sendable {
     /// Returns what to do about an active unit that the history does not account for, or `nil` for nothing.
     ///
     /// - Parameter isProbed: Whether a probe has found it, rather than an event.
-    private func response(to resource: String, isProbed: Bool, in cluster: ClusterView) -> Response? {
-        let (reader, id, own) = (cluster.reader, baseName(resource), cluster.settings.nodeName)
+    private func response(to resource: String, isProbed: Bool, in cluster: ClusterView) -> SecondCopyResponse? {
         let unit = entries[resource]?.unit
-        let users = reader.primitives {
+        let users = cluster.reader.primitives {
             ["systemd", "service"].contains($0["class"]) && AgentReference(.systemd, $0["type"] ?? "").unitName == unit
         }
         // The unit may be running for another resource, or another instance of a globally unique clone.
-        guard users.count == 1, let primitive = users.first, primitive.id == resource, primitive.isManaged,
-            cluster.isMember(cluster.settings.node), !reader.isInMaintenance(node: own),
-            isProbed || TextValue.boolean(primitive.meta["monitor-on-event"]) != false
-        else { return nil }
-        let places = cluster.document.status.children("node_state").flatMap { state in
-            RecordedResource.active(in: state).filter { baseName($0.id) == id }.map {
-                (node: state["uname"] ?? "", isOnline: state["in_ccm"] == "true", hasFailed: $0.hasFailed)
-            }
-        }
-        if places.contains(where: { $0.node == own }) { return nil }
-        if primitive.isCloned { return .report }
-        if places.contains(where: { $0.isOnline && reader.isInMaintenance(node: $0.node) }) { return nil }
-        let isHealthy = places.count == 1 && places.allSatisfy { $0.isOnline && !$0.hasFailed }
-        let policy = primitive.meta["multiple-active"]?.lowercased() ?? "stop_unexpected"
-        return isHealthy && policy == "stop_unexpected" ? .stop : .report
+        guard users.count == 1, let primitive = users.first, primitive.id == resource else { return nil }
+        let places = SecondCopyResponse.places(in: cluster)[resource] ?? []
+        return SecondCopyResponse(to: primitive, at: places, isProbed: isProbed, in: cluster)
     }
 }

@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import Agents
 internal import Applications
+internal import CIBReading
 internal import CommandSession
 internal import Glibc
 internal import NodeTasks
@@ -8,7 +9,7 @@ internal import Scheduler
 internal import ToolSupport
 
 let forceStartCommand = Command(
-    "force-start", "In an emergency, start a protected unit on this node by hand", usage: ["RESOURCE|UNIT"],
+    "force-start", "In an emergency, start a unit that has a gate on this node by hand", usage: ["RESOURCE|UNIT"],
     details: """
         Starts a unit that otherwise only the cluster may start. This also works while the daemon is down. The addresses and
         file systems of the resource are not started.
@@ -22,9 +23,10 @@ let forceStartCommand = Command(
     }
     guard geteuid() == 0 else { throw CommandFailure(.failure, "only root can start a unit by hand") }
     let unit = AgentReference(.systemd, name).unitName
-    // The gates of a service's sockets name the same resource.
-    let gates = UnitGate.installed.filter { $0.resource == name || $0.unit == unit }
-    guard let gate = gates.first(where: { $0.unit.hasSuffix(".service") }) ?? gates.first else {
+    let gates = UnitGate.installed
+    // The gates of a unit's parts and sockets name the same resource.
+    let resource = (gates.first { $0.resource == name } ?? gates.first { $0.unit == unit })?.resource
+    guard let gate = gates.first(where: { $0.resource == resource && $0.isMain }) else {
         throw CommandFailure.noSuchObject(
             "\(name) is not a unit that only the cluster may start",
             advice: "Start it as you would without the cluster.")
@@ -65,7 +67,7 @@ private func unmanage(_ gate: UnitGate, _ activity: NodeStatus, _ session: Sessi
     let (id, present) = (gate.resource, try session.cluster.snapshot(of: session.connection().document()))
     let (status, application) = (present.status, present.catalog.application(gate.resource))
     let (isManaged, isCloned) = (
-        status.resources(named: id).contains { $0.any(\.isManaged) }, application?.isOnAllNodes == true
+        status.resources(named: id).contains { $0.any(\.isManaged) }, present.catalog.primitive(id)?.isCloned == true
     )
     if isManaged, !isCloned, let node = status.places(of: id).map(\.node).first(where: activity.members.contains) {
         throw CommandFailure(

@@ -2,6 +2,7 @@ internal import APIMessages
 internal import Agents
 internal import Applications
 internal import Basics
+internal import CIBReading
 internal import CommandSession
 internal import NodeTasks
 internal import Scheduler
@@ -27,15 +28,11 @@ func unitWarnings(_ present: ClusterSnapshot, _ activity: NodeStatus, programNam
             "\(id) cannot run on \($0), where the unit \(unit) is missing, masked or invalid. Check the name, or "
                 + "install the unit. To see its state, run there: systemctl status \(unit)"
         }
-        let consequence =
-            agent.standard == "systemd" && UnitGate.isWanted(meta: resource.meta)
-            ? "a reboot starts what it requires, and a package upgrade may fail"
-            : "a reboot starts \(id) outside the cluster's control"
-        let ungated =
-            agent.standard == "service" && Bool(flagText: resource.meta["start-gate"] ?? "") == true
-            ? "\(id) has no gate, because start-gate applies only to the class systemd. Change its class." : nil
+        // A unit that is about to get its gate is disabled then.
+        let isGated = present.catalog.primitive(id).map { UnitGate.isWanted(for: $0, unit: unit) } == true
         let enabled = nodes(with: .unitEnabled).map {
-            "\(unit) is enabled at boot on \($0), so \(consequence). On \($0), run: systemctl disable \(unit)"
+            "\(unit) is enabled at boot on \($0), so a reboot starts \(id) outside the cluster's control. On \($0), "
+                + "run: systemctl disable \(unit)"
         }
         let generated = nodes(with: .unitGeneratedForBoot).map {
             "\(unit) starts at boot on \($0), outside the cluster's control. Change the file that it is generated "
@@ -44,7 +41,7 @@ func unitWarnings(_ present: ClusterSnapshot, _ activity: NodeStatus, programNam
         let unmonitored =
             resource.isDisabled || agent.standard == "service" && !isUnderSystemd
             ? nil : missingMonitorWarning(of: id, [resource.definition], programName: programName)
-        return [missing, ungated, enabled, generated, unmonitored].compactMap(\.self)
+        return ([missing] + (isGated ? [] : [enabled, generated]) + [unmonitored]).compactMap(\.self)
     }
 }
 

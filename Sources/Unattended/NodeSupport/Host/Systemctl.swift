@@ -49,10 +49,14 @@ package func disableAtBoot(_ name: String, alsoStop: Bool) throws(CommandFailure
 
 /// Keeps the boot from asking for units that have a gate. A refused start would still start what they require. Unlike
 /// `disableAtBoot`, this leaves their aliases and their `Also=` units alone.
-package func removeBootLinks(of units: [String]) throws(CommandFailure) {
+///
+/// - Parameter isOwner: Selects the units whose links to them are removed.
+package func removeBootLinks(of units: [String], from isOwner: (String) -> Bool = { _ in true }) throws(CommandFailure)
+{
+    guard !units.isEmpty else { return }
     let directory = "/etc/systemd/system"
-    let links = Directory.names(in: directory).filter {
-        [".wants", ".requires", ".upholds"].contains(where: $0.hasSuffix)
+    let links = Directory.names(in: directory).filter { name in
+        [".wants", ".requires", ".upholds"].contains { name.hasSuffix($0) && isOwner(String(name.dropLast($0.count))) }
     }
     .flatMap { name in units.map { "\(directory)/\(name)/\($0)" } }.filter { linkTarget($0) != nil }
     for link in links where unlink(link) != 0 {

@@ -1,3 +1,4 @@
+internal import Agents
 internal import NodeSupport
 
 /// What systemd knows about a unit.
@@ -38,11 +39,5 @@ struct UnitInspection {
     var stateDirectories: [String] { words(["StateDirectory"]).map { "/var/lib/" + $0.prefix { $0 != ":" } } }
 }
 
-/// Returns whether a node needs a unit to run, to be administered, or to be part of the cluster.
-package func isSystemUnit(_ unit: String) -> Bool {
-    let access = ["ssh", "sshd", "dropbear", "getty", "serial-getty", "polkit", "sssd", "nslcd", "tailscaled"]
-    let network = ["networking", "network", "ifup", "NetworkManager", "firewalld", "nftables", "ufw"]
-    let cluster = ["lockstep", "lockstepd", "lockstep-web", "corosync", "corosync-qdevice", "pacemaker", "sbd", "dbus"]
-    let name = String(unit.prefix { $0 != "@" && $0 != "." })
-    return (access + network + cluster).contains(name) || unit.hasPrefix("systemd-") || unit.hasSuffix(".target")
-}
+/// Returns whether a unit belongs to the node rather than to an application.
+package func isSystemUnit(_ unit: String) -> Bool { isVitalUnit(unit) || unit.hasSuffix(".target") }

@@ -44,11 +44,12 @@ package func perform(_ request: NodeRequest, _ local: LocalNode) throws -> Strin
     case .lastLines(let instance, let time):
         return try NodeLog(local).lastLines(of: instance, before: time).joined(separator: "\n")
     case .readiness:
-        let (node, gates) = try UnitGate.update(local)
+        let gates = try GateUpdate(local)
         let findings =
-            gates + ServedCertificate.findings(root: local.root, at: WallTime.now().seconds)
-            + ReadinessCheck(local, node).findings()
+            gates.findings + ServedCertificate.findings(root: local.root, at: WallTime.now().seconds)
+            + ReadinessCheck(local, gates.node).findings()
         return JSON.array(findings.map(\.json)).text
+    case .gates: _ = try GateUpdate(local)
     case .request(let targets, let timeout):
         for line in targets {
             guard let target = HealthCheck.Target(line) else {
@@ -82,14 +83,14 @@ private func changeUnit(_ unit: String, _ change: NodeRequest.UnitChange, _ loca
     case .start: try systemctl(["start", "--", unit])
     // A unit that cannot be enabled, such as a generated one, must still be started.
     case .enableNow:
-        if let problem = try UnitGate.update(local).findings.first(where: { $0.detail.contains(unit) }) {
+        if let problem = try GateUpdate(local).findings.first(where: { $0.detail.contains(unit) }) {
             throw CommandFailure(.failure, problem.detail)
         }
         try systemctl(["start", "--", unit])
         try enableAtBoot(unit)
         // For a unit without an [Install] section, that succeeds and does nothing.
         return try isEnabled(unit: unit) ? "enabled" : ""
-    case .removeBootLinks: try UnitGate.disarm(unit, local)
+    case .removeBootLinks: try GateUpdate(local).disarm(unit)
     case .revoke:
         // In this order, no start can come between the look and the revocation.
         let (grant, hadGrant) = (StartGrant(of: unit), fileExists(StartGrant(of: unit).path))

@@ -48,7 +48,12 @@ struct Prerequisites {
 
     /// Returns the absent prerequisites of a primitive, including indirect ones.
     func absent(for primitive: ConfiguredPrimitive) -> [ConfiguredPrimitive] {
-        reached(from: primitive, through: earlier).filter { $0.id != primitive.id && !node.active.contains($0.id) }
+        predecessors(of: primitive).filter { !node.active.contains($0.id) }
+    }
+
+    /// Returns all prerequisites of a primitive, including indirect ones.
+    func predecessors(of primitive: ConfiguredPrimitive) -> [ConfiguredPrimitive] {
+        reached(from: primitive, through: earlier).filter { $0.id != primitive.id }
     }
 
     /// Returns a primitive and those without which it cannot run on a node.

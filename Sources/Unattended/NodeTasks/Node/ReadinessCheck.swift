@@ -48,7 +48,7 @@ struct ReadinessCheck {
         // Evaluating the constraints of every resource would cost more than the checks.
         var all = checked.map { ($0, findings(about: $0, budget: &budget)) }.filter { !$1.isEmpty && mayRunHere($0) }
             .flatMap(\.1)
-        all += large + leftovers(of: managed) + strayContainers(among: checked, budget: &budget)
+        all += large + leftovers(of: managed)
         let catalog = checked.contains { $0.meta[DataPolicy.attribute] != nil } ? ApplicationCatalog(node.reader) : nil
         all += catalog?.applications.prefix(Self.programLimit).map { fingerprint(of: $0, among: all) } ?? []
         let blamed = Set(all.filter { $0.kind == .notReady }.map(\.subject))
@@ -153,26 +153,6 @@ struct ReadinessCheck {
             let left = (node.instances[$0.id] ?? [$0.id]).flatMap { ledger.census(of: $0, in: snapshot).launched }
                 .filter { !KnownPrograms.isAnnouncer($0) }
             return left.isEmpty ? nil : NodeFinding(subject: $0.id, kind: .leftRunning, detail: printable(left.phrase))
-        }
-    }
-
-    /// A container has no gate, so someone may have started a second copy.
-    private func strayContainers(among primitives: [ConfiguredPrimitive], budget: inout Int) -> [NodeFinding] {
-        let stopped = primitives.filter {
-            AgentReference(of: $0.element) == .container && !node.active.contains($0.id)
-                && prerequisites.absent(for: $0).allSatisfy(\.known.isAddress)
-        }.prefix(budget)
-        budget -= stopped.count
-        return stopped.compactMap { primitive in
-            // A start may have begun since the CIB was read.
-            guard let name = node.parameters(of: primitive)["name"],
-                (try? ContainerInspection(name))?.isRunning == true,
-                (try? NodeView(local))?.active.contains(primitive.id) == false
-            else { return nil }
-            let detail =
-                "its container was running outside the cluster's control at the last check. If it still is, run there: "
-                + "podman stop \(name)"
-            return NodeFinding(subject: primitive.id, kind: .obstacle, detail: printable(detail))
         }
     }
 

@@ -1,3 +1,5 @@
+internal import Agents
+internal import Basics
 internal import Linux
 internal import NodeSupport
 
@@ -7,9 +9,9 @@ final class UnitSettings {
     private static let others = [
         "Id", "LoadState", "UnitFileState", "Type", "RemainAfterExit", "PIDFile", "FragmentPath", "DropInPaths", "User",
         "DynamicUser", "StateDirectory", "ExecStart", "RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths",
-        "TriggeredBy",
+        "TriggeredBy", "WantedBy", "After", "Accept", "Documentation",
     ]
-    private static let names = (dependencies + others).joined(separator: ",")
+    private static let names = (dependencies + others + UnitParts.properties).uniqued.joined(separator: ",")
 
     private static let savedPath = "/run/lockstep/unit-settings"
 
@@ -28,7 +30,9 @@ final class UnitSettings {
                 .first,
             UInt64(time) != nil
         else { return }
-        let (key, saved) = ("\(time) \(version)", (try? File.readText(Self.savedPath))?.split(separator: "\0") ?? [])
+        let (key, saved) = (
+            "\(time) \(version) \(Self.names)", (try? File.readText(Self.savedPath))?.split(separator: "\0") ?? []
+        )
         guard saved.first != key[...] else {
             for values in saved.dropFirst().map({ unitProperties(in: $0.split(separator: "\n")) }) {
                 known[values["Id"] ?? ""] = values
@@ -40,9 +44,20 @@ final class UnitSettings {
         try? File.replace(Self.savedPath, with: Array(([key] + blocks).joined(separator: "\0").utf8), isDurable: false)
     }
 
-    func triggers(of unit: String) -> [String] {
-        self[unit]?["TriggeredBy"]?.split(separator: " ").map(String.init).sorted() ?? []
+    /// Returns the units that some of a unit's properties name, sorted.
+    func names(in properties: [String], of unit: String) -> [String] {
+        let words = properties.flatMap { self[unit]?[$0]?.split(separator: " ") ?? [] }
+        // systemctl puts a name with a backslash in quotes, and doubles that.
+        let names = words.map {
+            $0.first == "\"" ? String($0.dropFirst().dropLast()).replacing("\\\\", with: "\\") : String($0)
+        }
+        return Set(names).sorted()
     }
+
+    func parts(of unit: String) -> [String] { UnitParts.direct { names(in: [$0], of: unit) } }
+
+    /// Returns whether systemd itself gives a unit its meaning, as it does with `remote-fs.target`.
+    func isSpecial(_ unit: String) -> Bool { self[unit]?["Documentation"]?.contains("systemd.special") == true }
 
     /// The settings that are not empty, or `nil` if systemd does not answer or rejects the name.
     subscript(unit: String) -> [String: String]? {

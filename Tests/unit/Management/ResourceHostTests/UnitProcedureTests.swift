@@ -11,7 +11,8 @@ private struct Unit {
 
     init(_ active: String) {
         let properties: [String: BusValue] = [
-            "LoadState": .string("loaded"), "DropInPaths": .array(of: "s", [.string("/run/a.d/50-lockstep.conf")]),
+            "LoadState": .string("loaded"),
+            "DropInPaths": .array(of: "s", [.string("/run/a.d/zz-lockstep-runs-this.conf")]),
             "TimeoutStartUSec": .uint64(90_000_000), "TimeoutStopUSec": .uint64(90_000_000),
         ]
         become(active, isNext: false, properties)
