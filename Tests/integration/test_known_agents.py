@@ -105,7 +105,7 @@ def test_servers_are_validated_without_a_trace_retried_and_replaced_completely_a
         assert not before & set(host.sh(f"pgrep -x {pattern}").split())
 
 
-def test_file_system_is_retried_but_a_container_whose_stop_nothing_verifies_is_not(lab):
+def test_file_system_is_retried_and_a_stock_container_is_only_stopped(lab):
     need("podman", "crun")
     host = lab.hosts[0]
     # A missing image would be a configuration error, which is never retried.
@@ -119,6 +119,10 @@ def test_file_system_is_retried_but_a_container_whose_stop_nothing_verifies_is_n
     assert lab.locations("wiki") == [] and "next attempt" not in host.sh("crm status")
     host.sh("crm resource cleanup wiki; crm_resource --wait")
     assert host.sh("cat /var/local/data/file; podman ps --format {{.Names}}").split() == ["kept", "wiki"]
+    # The agent takes a container in which its monitor_cmd fails for stopped.
+    host.sh("crm --wait resource stop wiki")
+    lab.configure("primitive bare ocf:heartbeat:podman params image=localhost/wiki run_opts='-v /usr:/usr:ro' monitor_cmd=/bin/false op start timeout=5s")
+    assert host.sh("podman ps --all --format {{.Names}}:{{.ExitCode}}").startswith("bare:") and host.sh("podman ps --quiet") == ""
 
 
 def test_unknown_agent_is_validated_swept_and_retried_only_on_request(lab):

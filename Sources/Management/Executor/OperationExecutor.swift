@@ -345,6 +345,16 @@ package struct OperationExecutor: Sendable {
                     known ?? OutcomeTranslation(outcome, of: operation.request, standard: outcome.standard(of: agent)),
                     outcome
                 )
+                if operation.isCompleting {
+                    // Without our own agent, the stock agent's word is all there is.
+                    if verdict.status == .notInstalled { verdict = OutcomeTranslation(.done, .ok) }
+                } else if verdict.status == .done, verdict.code == .ok,
+                    let invocation = OperationInvocation(settings: settings).completion(of: operation.request)
+                {
+                    resources[resource]?.beginCompletion(index)
+                    purposes[run] = .operation(resource: resource)
+                    return effects + [.run(run, invocation)]
+                }
                 var passed = inventory[resource]?.passedCheck
                 switch health.next(
                     after: verdict, outcome, of: operation.request, run: run, passed: &passed, at: moment.now)

@@ -36,6 +36,26 @@ struct OperationInvocation {
         return invocation
     }
 
+    /// Returns what must run after an operation has succeeded, to make its result true, or `nil` if nothing must.
+    ///
+    /// The stock `podman` agent reports a stop without making one whenever its `monitor_cmd` fails. Our own agent goes by
+    /// the container's main process.
+    ///
+    /// - Source: docs/development/workarounds.md.
+    func completion(of request: OperationRequest) -> AgentInvocation? {
+        guard request.agent == .podman, request.operation == "stop", !settings.isRemote, !settings.servesIPCClients,
+            Bool(flagText: request["CRM_meta_globally_unique"] ?? "") != true
+        else { return nil }
+        var stop = request
+        stop.agent = .container
+        stop.attributes = [
+            .init("name", request["name"] ?? baseName(request.resource)), .init("CRM_meta_timeout", "30000"),
+        ]
+        var invocation = ocf(stop, nil)
+        invocation.resourceAction = .init(resource: request.resource, operation: request.operation)
+        return invocation
+    }
+
     /// The result of an operation that cannot be run, such as one that the agent's standard does not support.
     struct Refusal: Error {
         let status: ExecutionStatus

@@ -45,6 +45,8 @@ struct Operation: Sendable {
     var mustReport = false
     /// Whether it is abandoned at the end of its start delay. See `InterruptionPolicy.wait`.
     var onlyWaits = false
+    /// Whether its agent has succeeded, and `OperationInvocation.completion` is running.
+    var isCompleting = false
     /// The requests to try in turn while a probe does not find the resource, or a stop rejects its parameters.
     var alternatives: [OperationRequest] = []
 
@@ -210,6 +212,8 @@ struct ResourceOperations: Sendable {
         operations[index].phase = .running(
             run, Operation.Times(began: moment.now, wallTime: moment.wallTime, waited: waited))
     }
+
+    mutating func beginCompletion(_ index: Int) { operations[index].isCompleting = true }
 
     func index(of run: AgentRunID) -> Int? { operations.firstIndex { $0.run == run } }
 
