@@ -19,6 +19,7 @@ for node in n1 n2; do
 bind 0.0.0.0
 protected-mode no
 dir $own_folder
+appendonly yes
 CONF
 done
 

@@ -196,8 +196,18 @@ def test_verify_warns_about_the_traps_of_stock_agents_until_they_are_avoided(lab
     block = ["block"] * ("DROP" in host.sh("iptables -S"))
     assert trapped(host) == [*block, "cache", "cache", "link"]
 
-    host.sh("crm resource meta caches set notify true; crm resource param link set target /opt/app; : >/etc/redis/local.conf")
-    assert trapped(host) == block
+    # The traps that lose data are named in the status, and refused in a new resource.
+    assert all(text in warnings(host) for text in ("unless caches has notify=true", 'Set "appendonly yes" in /etc/redis/redis.conf'))
+    second = '<clone id="more"><primitive id="second" template="redis"/>%s</clone>' % (
+        '<meta_attributes id="m"><nvpair id="p" name="promotable" value="true"/><nvpair id="n" name="notify" value="true"/></meta_attributes>')
+    for command, remedy in (("crm configure clone singles single meta promotable=true", "notify=true"),
+                            ("crm configure clone singles single meta promotable=true notify=true", "appendonly yes"),
+                            (f"cibadmin -C -o resources -X '{second}'", "appendonly yes")):
+        assert remedy in " ".join(host.sh(f"! {command} 2>&1").split())
+    host.sh("crm resource meta caches set notify true; crm check acknowledge redis-crash")
+    assert "at risk" not in warnings(host)
+    host.sh("crm check acknowledge --revoke redis-crash; crm resource param link set target /opt/app; : >/etc/redis/local.conf")
+    assert trapped(host) == block and "at risk" not in warnings(host)
 
 
 def test_verify_warns_about_a_trap_exactly_if_the_installed_agent_has_it(lab):

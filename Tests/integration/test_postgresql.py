@@ -88,9 +88,36 @@ def test_no_commit_is_lost_in_a_switchover_a_crash_or_a_power_failure(new_cluste
     assert not cluster.lost()
 
 
-def test_only_node_with_every_commit_is_not_removed(new_cluster):
+def test_planned_steps_give_up_neither_unlogged_tables_nor_the_only_node_with_every_commit(new_cluster):
     cluster = new_cluster()
-    cluster.set_up()
+    cluster.set_up(f"reader-ip:ip={READERS}")
+    cluster.wait_until_switchover_is_allowed()
+    cluster.sql("n1", 'create unlogged table unused (n serial primary key); create unlogged table "Day\'s rows" as select 7', "shop")
+    ban = '<rsc_location id="ban" rsc="db" node="n1" score="-INFINITY"/>'
+    for command in ("crm postgresql restart db", "crm -F postgresql switchover db", "crm -F resource move db n2", "crm -F node standby n1",
+                    "crm node standby n1 reboot", "crm_standby -N n1 -l reboot -v on", "crm_standby -N n1 -v on", "crm cluster stop",
+                    "crm cluster restart", "crm fencing test --for-real --yes n1", f"cibadmin -C -o constraints -X '{ban}'"):
+        result = cluster.sh("n1", f"{command} 2>&1", check=False)
+        assert result.returncode and 'has: public."Day\'s rows" in shop ' in " ".join(result.stdout.split()), (command, result.stdout)
+    expect_status(cluster, "db has unlogged tables")
+
+    cluster.expect("the readers' address on n2", lambda: READERS in cluster.sh("n2", "ip -o address").stdout)
+    assert "db-reader-vip" in words(cluster, "--wait resource stop db")
+    assert "those of the stopped server" in words(cluster, "-F node standby n1; crm resource start db", status=1)
+    cluster.crm("node online n1; crm --wait resource start db")
+    cluster.wait_until_replicating()
+    assert cluster.sql("n1", 'table "Day\'s rows"', "shop") == "7"
+
+    cluster.crm("check acknowledge unlogged-tables")
+    assert "unlogged" not in words(cluster, "status")
+    cluster.wait_until_switchover_is_allowed()
+    cluster.crm("postgresql switchover db n2")
+    cluster.crm("check acknowledge --revoke unlogged-tables")
+    # A table that has had rows is no reason to refuse.
+    cluster.sql("n2", "insert into unused default values; delete from unused", "shop")
+    cluster.wait_until_switchover_is_allowed()
+    cluster.crm("postgresql switchover db n1")
+
     cluster.crm("--wait node standby n2")
     cluster.write(limit=60)
     assert "only n1 has every commit of db" in words(cluster, "cluster remove n1", "n2", status=1)
@@ -490,11 +517,23 @@ def test_standby_without_its_tablespace_is_neither_started_nor_left_to_take_over
 
 def test_objects_and_settings_of_users_do_not_disturb_the_agent(new_cluster):
     cluster = new_cluster()
-    cluster.set_up()
-    cluster.sql("n1", "create subscription feed connection 'port=1' publication all_rows with (connect = off);"
-                " alter subscription feed enable; select pg_reload_conf()")
-    expect_status(cluster, "ALTER SUBSCRIPTION feed")
-    cluster.sql("n1", "alter subscription feed disable")
+    cluster.set_up("standby_timeout=1h", settings="wal_level = logical\n")
+
+    # The subscription is already running when it gets PostgreSQL's default, and must still confirm nothing that n2 lacks.
+    worker = "select coalesce(wait_event, 'none') from pg_stat_activity join pg_stat_subscription using (pid)"
+    cluster.sql("n1", "create table source (n int); create publication feed for table source;"
+                " select pg_create_logical_replication_slot('feed', 'pgoutput')", "shop")
+    cluster.sql("n1", "create table source (n int); create subscription feed connection 'dbname=shop' publication feed"
+                " with (create_slot = off, copy_data = off)")
+    cluster.expect("the subscription to start", lambda: cluster.sql("n1", worker))
+    cluster.sql("n1", "alter subscription feed set (synchronous_commit = off)")
+    cluster.expect("the setting", lambda: cluster.sql("n1", "select subsynccommit from pg_subscription") == "on")
+    cluster.kill("n2", "walreceiver", signal.SIGSTOP)
+    cluster.sql("n1", "set synchronous_commit = local; insert into source values (1)", "shop")
+    cluster.expect("the subscription to wait for n2", lambda: cluster.sql("n1", worker) == "SyncRep")
+    cluster.kill("n2", "walreceiver", signal.SIGCONT)
+    cluster.sql("n1", "drop subscription feed")
+    cluster.crm("--wait resource param db-server delete standby_timeout")
 
     cluster.sql("n1", """alter database shop set synchronous_commit = remote_apply;
         create function public.pg_create_physical_replication_slot(text, bool) returns void language plpgsql as $$ begin raise 'mine'; end $$;

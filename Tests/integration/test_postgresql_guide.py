@@ -12,6 +12,7 @@ from test_protect import active_on, add_service
 
 GUIDE = "docs/how-to/postgresql.md"
 DATA, CONFIGURATION, UNIT = f"/var/lib/postgresql/{VERSION}/main", f"/etc/postgresql/{VERSION}/main", f"postgresql@{VERSION}-main"
+DUMP = f"pg_dump@{VERSION}-main"
 PAF = f"""primitive postgres ocf:heartbeat:pgsqlms params bindir={DEBIAN_PROGRAMS} pghost=/run/postgresql pgdata={CONFIGURATION} datadir={DATA} \\
     op start timeout=60s op stop timeout=60s op notify timeout=60s op promote timeout=30s op demote timeout=120s \\
     op monitor role=Promoted interval=2s timeout=20s op monitor role=Unpromoted interval=3s timeout=20s
@@ -64,10 +65,19 @@ def test_existing_database_is_protected_restored_and_handed_back(lab):
         host.sh(f"systemd-run --unit=shop --property={relation}={UNIT}.service sleep infinity")
         assert "shop.service requires" in first.sh(f"crm -F script run postgresql id=db virtual-ip:ip={SERVICE_ADDRESS} 2>&1", status=1)
         host.sh("systemctl stop shop")
+    first.sh(f"systemctl enable --now {DUMP}.timer")
     follow(lab, "Setting it up")
+    assert "former data" not in first.sh("crm postgresql status")
     assert client(lab, "insert into rows values (2) returning pg_is_in_recovery()") == "f"
     eventually(lambda: client(lab, "select pg_is_in_recovery()", "10.77.1.51") == "t", "the readers' address on the standby")
     assert not first.is_active(UNIT) and not second.is_active(UNIT)
+    first.sh(f"echo 'work_mem = 9MB' >{CONFIGURATION}/conf.d/new.conf; crm resource reload db")
+    eventually(lambda: sql(first, "show work_mem") == "9MB", "the new setting")
+    for file, line in (("conf.d/new.conf", "work_mem = much"), ("pg_hba.conf", "nonsense")):
+        first.sh(f"cd {CONFIGURATION}; echo {line} >>{file}")
+        assert "cannot reload db on n1" in first.sh("crm resource reload db 2>&1", status=1)
+        first.sh(f"cd {CONFIGURATION}; sed -i '$d' {file}")
+    first.sh(f"rm {CONFIGURATION}/conf.d/new.conf; crm resource reload db")
     follow(lab, "Daily work")
     follow(lab, "What happens in a failure")
 
@@ -78,6 +88,16 @@ def test_existing_database_is_protected_restored_and_handed_back(lab):
     assert client(lab, "insert into rows values (3) returning 1") == "1"
     wait_until_replicating(lab)
     assert not lab.fenced()
+
+    # A backup wants the distribution's unit, which must not start a server that the cluster has stopped.
+    eventually(lambda: first.is_active(f"{DUMP}.timer"), "the backup timer")
+    first.sh(f"systemctl start {DUMP}; ls /var/backups/postgresql/*/*.dump/shop.dump")
+    first.sh(f"crm --wait node standby n1; ! systemctl start {DUMP}")
+    first.sh(f"systemd-run --unit=report --on-calendar=yearly --property=Requisite={UNIT}.service true")
+    first.sh("! pg_isready && crm --wait node online n1")
+    eventually(lambda: "report.service requires" in " ".join(first.sh("crm postgresql status").split()), "the unit that cannot run")
+    first.sh("systemctl stop report.timer")
+    wait_until_replicating(lab)
 
     rows = client(lab, "select count(*) from rows")
     follow(lab, "Backups")

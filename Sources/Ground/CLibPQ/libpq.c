@@ -12,6 +12,7 @@
     F(LIBRARY, void, PQfinish, (PGconn *connection), (connection)) \
     F(LIBRARY, ConnStatusType, PQstatus, (const PGconn *connection), (connection)) \
     F(LIBRARY, char *, PQerrorMessage, (const PGconn *connection), (connection)) \
+    F(LIBRARY, int, PQserverVersion, (const PGconn *connection), (connection)) \
     F(LIBRARY, int, PQsocket, (const PGconn *connection), (connection)) \
     F(LIBRARY, int, PQsendQuery, (PGconn *connection, const char *text), (connection, text)) \
     F(LIBRARY, int, PQconsumeInput, (PGconn *connection), (connection)) \

@@ -278,8 +278,10 @@ private func change(
     _ name: String, to value: String?, _ session: Session, _ request: AttributeRequest
 ) throws(CommandFailure) {
     let increment = value.flatMap { valueIncrement($0, of: name) }
+    let drains = name == "standby" && value.flatMap { Bool(flagText: $0) } == true
     switch request.place {
     case .transient(let node):
+        if drains { try DataLossChecks(session).check(draining: [node]) }
         var change = NodeAttributeChange(node: node, name: name, value: increment?.text ?? value, lifetime: .reboot)
         (change.set, change.isUtilization) = (request.set, request.isUtilization)
         try session.connection().perform(.setAttribute(change))
@@ -296,7 +298,12 @@ private func change(
             ? .delete(pair, in: .section(.status)) : .modify(tickets, in: .section(.status), allowsCreation: true)
         _ = try session.connection().change([edit], expecting: nil)
     case .node(let node, let setName):
-        if increment == nil, let value, try updateExistingPermanentAttribute(name, value, session, request) { return }
+        // The shortcut does not check what a change leads to.
+        if increment == nil, name != "standby", let value,
+            try updateExistingPermanentAttribute(name, value, session, request)
+        {
+            return
+        }
         try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             let present = try only(draft.requireNode(node).values(in: setName).filter { request.means($0, name) })
             let value = increment?.applied(to: present?.value) ?? value

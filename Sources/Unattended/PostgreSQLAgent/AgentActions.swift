@@ -61,6 +61,10 @@ private struct AgentActions {
         case "demote": try shutDown(restartsAsStandby: true)
         case "promote": try Promotion(node: node, timeout: timeout).run()
         case "reload-agent": try node.keeper.launch(server.postmaster == nil ? .preparing : .serving)
+        case "reload": try reload()
+        case UnitDuty.action:
+            _ = try node.cluster.read()
+            try DistributionUnit(of: server, node.local)?.standIn(node.keeper, except: node.cluster.units)
         case "validate-all":
             try server.settings.requireValid()
             try validate()
@@ -83,6 +87,15 @@ private struct AgentActions {
         guard server.settings.configurationDirectory == nil || File.isRegular(server.settings.configFile) else {
             throw CommandFailure(.notInstalled, "\(server.settings.configFile) does not exist")
         }
+    }
+
+    /// Has the server read its files again. PostgreSQL would only log a mistake in them.
+    private func reload() throws {
+        if let mistake = server.files.mistake {
+            throw databaseFailure("its configuration has an error, so it keeps the last valid settings: \(mistake)")
+        }
+        if let mistake = try server.logIn().session?.accessRuleError() { throw mistake.failure }
+        server.reload()
     }
 
     private func start() throws {
@@ -229,6 +242,7 @@ private struct AgentActions {
             node.keeper.phase = .preparing
             publish(.waiting)
             return .ok
+        case "reload": throw databaseFailure("its disk does not answer")
         case "monitor" where node.keeper.phase == .preparing && keeper == nil:
             guard processes.isEmpty, case let write = try node.directory.testWrite(),
                 waitUntil(within: .seconds(2), { write.poll() != nil })

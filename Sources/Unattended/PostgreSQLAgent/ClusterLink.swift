@@ -1,5 +1,6 @@
 internal import APIClient
 internal import APIMessages
+internal import Agents
 internal import Basics
 internal import CIB
 package import CIBReading
@@ -28,6 +29,13 @@ package final class ClusterLink {
 
     /// The nodes from which constraints keep the resource, such as one that only provides a vote.
     var bannedNodes: [String] { primitive.flatMap { configuration?.reader.bannedNodes(of: $0).sorted() } ?? [] }
+
+    /// The systemd units that were resources when the configuration was last read.
+    var units: [String] {
+        configuration?.reader.primitives { $0["class"] == "systemd" }.compactMap {
+            AgentReference(of: $0.element)?.unitName
+        } ?? []
+    }
 
     package func read() throws -> DatabaseState {
         let status = try client.status()

@@ -34,6 +34,10 @@ package struct NodeDetails: Equatable {
     /// `nil` unless the server accepts connections.
     package var settings: SettingsReport?
     package var formerDirectories: [String] = []
+    /// Whether unlogged tables have any pages. It is `nil` unless the server is running as the primary.
+    package var hasUnloggedRows: Bool?
+    /// Why a unit that depends on the distribution's cannot run.
+    package var unitProblem: String?
 
     static func attribute(of resource: String) -> String { "\(resource)-details" }
 
@@ -51,6 +55,7 @@ package struct NodeDetails: Equatable {
         (unarchived, archivingFailure) = (Int(clamping: json.count("unarchived")), json["archiving"]?.string)
         (nodesWithUnarchivedWAL, strandedWAL) = (json.strings("behind"), json.strings("stranded"))
         confirmed = json["confirmed"]?.string.flatMap(ConfirmedPoint.init)
+        (hasUnloggedRows, unitProblem) = (json["unlogged"]?.bool, json["units"]?.string)
         archivedTimeline = UInt32(clamping: json.count("archived"))
         if case .object(let digests) = json["settings"] {
             settings = SettingsReport(
@@ -77,7 +82,8 @@ package struct NodeDetails: Equatable {
             "wal": walDirectory.map(JSON.string), "settings": digests.map(JSON.object),
             "pending": settings.map { JSON(strings: $0.pending.prefix(20)) },
             "lowered": settings.map { JSON(strings: $0.lowered) },
-            "former": JSON(strings: formerDirectories.suffix(20)),
+            "former": JSON(strings: formerDirectories.suffix(20)), "unlogged": hasUnloggedRows.map(JSON.bool),
+            "units": unitProblem.map { .string(String($0.prefix(400))) },
         ]).text
     }
 

@@ -1,19 +1,30 @@
+internal import NodeTasks
 internal import PostgreSQLAgent
 internal import PostgreSQLRules
 internal import ToolSupport
 
-/// What administrators should know about a database's archive, slots and settings.
+/// What administrators should know about a database's archive, slots, settings, tables and units.
 package struct DatabaseAdvice {
     /// The ID of the clone.
     let id: String
     let primary: DatabaseOverview.Node?
     let others: [DatabaseOverview.Node]
+    /// Whether the administrator has accepted that a change of the primary empties unlogged tables.
+    var mayEmptyTables = false
     private var nodes: [DatabaseOverview.Node] { [primary].compactMap(\.self) + others }
 
     /// Returns sentences for the status.
     func problems(programName: String) -> [String] {
-        archiveProblems + slotProblems + settingProblems(programName: programName)
+        let tables =
+            "\(id) has unlogged tables, which a failover or a reboot of \(primary?.name ?? "") empties. To replicate one, run in "
+            + "psql: ALTER TABLE NAME SET LOGGED. To accept the loss, run: "
+            + DataRisk.unloggedTables.acceptance(programName: programName)
+        let units = nodes.compactMap { node in node.details.unitProblem.map { "\(id) on \(node.name) reports: \($0)" } }
+        return archiveProblems + slotProblems + settingProblems(programName: programName)
+            + (mustKeepTables ? [tables] : []) + units
     }
+
+    private var mustKeepTables: Bool { !mayEmptyTables && primary?.details.hasUnloggedRows == true }
 
     /// Returns what making a standby the primary would break, as warnings.
     package func consequences(ofSwitchingTo name: String) -> [String] {
@@ -23,9 +34,9 @@ package struct DatabaseAdvice {
             case .physical:
                 "the slot \(slot.name) does not move to \(name), so its client stops until the slot is created there"
             case .logical:
-                "the slot \(slot.name) does not move to \(name), so its subscriber stops, and misses all changes until the slot is created there"
+                "the slot \(slot.name) does not move to \(name), so its subscriber stops, and has to copy its tables again"
             case .failover, .synchronized:
-                "the failover slot \(slot.name) is not ready on \(name) yet, so its subscriber stops, and misses changes"
+                "the failover slot \(slot.name) is not ready on \(name) yet, so its subscriber stops, and has to copy its tables again"
             }
         }
         if let text = primary.details.text, text.hasSuffix("would not start again") {
@@ -118,7 +129,7 @@ package struct DatabaseAdvice {
             )
         }
         if !pending.isEmpty {
-            let level = pending.contains(where: lowered.contains) ? "resource" : "postgresql"
+            let level = mustKeepTables || pending.contains(where: lowered.contains) ? "resource" : "postgresql"
             lines.append(
                 "\(id) needs a restart to apply \(list(pending, last: "and")). To restart it, run: \(programName) \(level) restart \(id)"
             )

@@ -3,6 +3,7 @@ internal import Agents
 internal import CIBReading
 package import CommandSession
 package import JSONText
+internal import NodeTasks
 package import PostgreSQLAgent
 package import PostgreSQLRules
 package import ToolSupport
@@ -47,6 +48,7 @@ package struct DatabaseOverview {
     package let isEnabled: Bool
     package let state: DatabaseState
     private let isSettled: Bool
+    private let mayEmptyTables: Bool
 
     /// Returns the databases in a `cib` element. It asks the daemon only if there are any.
     package static func all(in root: XMLElement, _ session: Session) throws(CommandFailure)
@@ -77,6 +79,7 @@ package struct DatabaseOverview {
         policy = (try? DatabaseSettings(parameters))?.policy ?? ReplicationPolicy()
         isEnabled =
             !resource.isDisabled && !["unpromoted", "slave"].contains(resource.meta["target-role"]?.lowercased())
+        mayEmptyTables = DataRisk.unloggedTables.isAccepted(in: reader)
         let facts = state.facts
         let lag = facts.runningPrimary.map { state.details(of: $0).lag } ?? [:]
         nodes = state.nodes.map { name in
@@ -95,7 +98,9 @@ package struct DatabaseOverview {
     /// The nodes other than the primary.
     package var others: [Node] { nodes.filter { $0.name != primary?.name } }
 
-    package var advice: DatabaseAdvice { DatabaseAdvice(id: id, primary: primary, others: others) }
+    package var advice: DatabaseAdvice {
+        DatabaseAdvice(id: id, primary: primary, others: others, mayEmptyTables: mayEmptyTables)
+    }
 
     package func answers(to name: String) -> Bool { name == id || name == primitive }
 

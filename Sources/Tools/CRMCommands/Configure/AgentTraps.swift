@@ -3,8 +3,8 @@ internal import Applications
 internal import Basics
 internal import CIBReading
 internal import CommandSession
-internal import Glibc
 internal import Linux
+internal import NodeTasks
 internal import ToolSupport
 internal import XMLTree
 
@@ -26,15 +26,12 @@ struct AgentTraps {
     ) -> String? {
         guard let agent = AgentReference(of: primitive.element) else { return nil }
         func parameter(_ name: String) -> String? { reader.parameters(of: primitive).first { $0.name == name }?.value }
-        let clone = reader.promotableClone(of: primitive)
-        var redisConfiguration: String {
-            parameter("config") ?? (File.isRegular("/etc/redis.conf") ? "/etc/redis.conf" : "/etc/redis/redis.conf")
-        }
+        let redisConfiguration = ReplicationTraps.redisConfiguration(given: parameter("config"))
         switch trap {
         case .needsNotifications:
-            guard let clone, Bool(flagText: clone.meta["notify"] ?? "") != true else { return nil }
+            guard let clone = ReplicationTraps.cloneWithoutNotifications(of: primitive, reader) else { return nil }
             return "\(agent) cannot manage replication unless its clone has notify=true. To set it, run: "
-                + "\(session.programName) resource meta \(clone.id) set notify true"
+                + "\(session.programName) resource meta \(clone) set notify true"
         case .missesNumericProtocol:
             // The agent has no version of its own. Once fixed, it accepts "6" as an alternative to "tcp".
             guard session.agents.source(of: agent)?.contains("|6") == false,
@@ -51,11 +48,7 @@ struct AgentTraps {
             return "\(agent) does not recognize its link, because \(target) contains \"\(sign)\". The start fails, and "
                 + "the stop can fail too, which gets the node fenced. Rename the target."
         case .needsAppendOnlyFile:
-            let path = redisConfiguration
-            guard clone != nil, appendOnlySetting(in: path) == "no" else { return nil }
-            return "a Redis primary that crashes is promoted again with its last snapshot, if any, and its replicas "
-                + "then discard their newer data. On every node, run \"redis-cli config set appendonly yes\", and "
-                + "then set \"appendonly yes\" in \(path)."
+            return ReplicationTraps.lossInCrash(of: primitive, redisConfiguration, reader)
         case .misreadsQuotedPassword:
             guard hasQuotedPassword(in: redisConfiguration) else { return nil }
             return "\(agent) cannot log in, because requirepass is in quotation marks in \(redisConfiguration). Remove "
@@ -113,26 +106,4 @@ private func hasQuotedPassword(in path: String) -> Bool {
     let lines = text.split(whereSeparator: \.isNewline).map { $0.split(whereSeparator: \.isWhitespace) }
     guard let password = lines.last(where: { $0.first == "requirepass" })?.dropFirst().first else { return false }
     return password.count > 2 && ["\"", "'"].contains(password.first)
-}
-
-/// Returns the value of `appendonly` after Redis has read a file and those that it includes, or `nil` if that is unknown.
-///
-/// - Source: The comments in redis.conf of Redis 7.0. The last value wins.
-private func appendOnlySetting(in path: String, startingWith initial: String? = "no", depth: Int = 0) -> String? {
-    guard depth < 3, File.isRegular(path), let text = try? File.readText(path, limit: 1 << 20) else { return nil }
-    return text.split(whereSeparator: \.isNewline).reduce(initial) { value, line in
-        let words = line.split(maxSplits: 2) { $0.isWhitespace || $0 == "\"" || $0 == "'" }
-        switch words.count > 1 ? words[0].lowercased() : "" {
-        case "appendonly": return words[1].lowercased()
-        case "include":
-            let (pattern, directory) = (String(words[1]), parentDirectory(of: String(words[1])))
-            let files: [String] = directoryEntries(directory).map { "\(directory)/\($0)" }.filter {
-                fnmatch(pattern, $0, 0) == 0
-            }
-            return (files.isEmpty && !pattern.contains("*") ? [pattern] : files).reduce(value) {
-                appendOnlySetting(in: $1, startingWith: $0, depth: depth + 1)
-            }
-        default: return value
-        }
-    }
 }

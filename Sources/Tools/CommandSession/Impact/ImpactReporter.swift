@@ -1,4 +1,5 @@
 package import CIB
+internal import CIBReading
 package import CRMSyntax
 package import Scheduler
 package import ToolSupport
@@ -22,7 +23,7 @@ extension ClusterStatus.Options {
     package var lacksFencing: Bool { isFencingEnabled && !hasFencing }
 }
 
-/// Predicts what a change will do to running resources, and tells the user.
+/// Predicts what a change will do to running resources, and tells the user. It refuses what `DataLossChecks` does.
 package struct ImpactReporter {
     package enum Destination {
         case console
@@ -48,7 +49,9 @@ package struct ImpactReporter {
         _ new: CIBDocument, insteadOf old: CIBDocument, _ notice: ImpactNotice
     ) throws(CommandFailure) {
         // A CIB file has no running resources.
-        guard isEnabled, try session.connection().isLive else { return }
+        guard try session.connection().isLive else { return }
+        try DataLossChecks(session).check(new, insteadOf: old)
+        guard isEnabled else { return }
         // The Pacemaker-compatible tools are run by agents and other programs, which must not be asked or slowed down.
         guard notice != .none, !session.isPacemakerTool else {
             guard new.mayAffectFencing(since: old) else { return }
@@ -94,6 +97,17 @@ package struct ImpactReporter {
             : ChangeImpact(
                 of: session.cluster.schedulerInput(new), insteadOf: session.cluster.schedulerInput(old),
                 includesStarts: includesStarts)
+        // The agent withdraws these when it stops, which the scheduler cannot know.
+        let readers = ConfigurationReader(new.configuration).databases.flatMap { database in
+            (consequences.stops[database.id] ?? []).map {
+                (node: $0, name: ReplicationRecord.readersAttribute(of: database.id), value: String?.none)
+            }
+        }
+        if !readers.isEmpty, try !waitsForFencing(new) {
+            consequences = try ChangeImpact(
+                of: session.cluster.schedulerInput(new.setting(readers)),
+                insteadOf: session.cluster.schedulerInput(old), includesStarts: includesStarts)
+        }
         try consequences.add(abandoned: runningResourcesRemoved(in: old, notIn: new))
         if new.mayAffectFencing(since: old),
             let loss = try session.cluster.snapshot(of: new).fencingLost(since: session.cluster.snapshot(of: old))
@@ -120,7 +134,7 @@ package struct ImpactReporter {
     package func report(
         _ operations: [CIBOperation], insteadOf old: CIBDocument, _ notice: ImpactNotice
     ) throws(CommandFailure) {
-        guard isEnabled, try session.connection().isLive else { return }
+        guard try session.connection().isLive else { return }
         let origin = CIBOrigin(node: "", client: session.programName, user: "", seconds: 0)
         // If the operations are invalid, the cluster reports the error when they are applied.
         guard let changed = try? old.rehearse(CIBChange(operations, origin: origin)) else { return }

@@ -92,7 +92,7 @@ struct Adoption {
                 ]
             steps.append("Copy the data to \(node).")
         }
-        steps.append("Keep systemd from starting the database at boot.")
+        steps.append("Keep systemd from starting the database at boot. The cluster starts its backup timers instead.")
         return steps
     }
 }

@@ -27,7 +27,7 @@ package let postgreSQLLevel = CommandLevel(
                 Clients must reconnect. A standby that is behind is refused. Without NODE, the one that breaks the fewest
                 replication slots is chosen, and among those the one with the least lag.
                 If a replication slot would not move, or a setting would change, it warns first, and asks on a terminal.
-                Unlogged tables are not replicated, so they are empty afterwards.
+                It refuses to empty unlogged tables, unless you have run "check acknowledge unlogged-tables".
                 """, words: [.resource, .node]
         ) { session, arguments in
             let (watch, node) = try target(arguments, session)
@@ -36,7 +36,7 @@ package let postgreSQLLevel = CommandLevel(
         Command(
             "restart", "Restart one node at a time, for new settings or a minor upgrade", usage: ["DATABASE"],
             details:
-                "Restarts each standby, and then switches over, which restarts the former primary. Clients must reconnect once, and unlogged tables are emptied.",
+                "Restarts each standby, and then switches over, which restarts the former primary. Clients must reconnect once.",
             words: [.resource], run: restart),
         Command(
             "rebuild", "Replace a standby's data with a new copy", usage: ["DATABASE NODE"],
@@ -207,6 +207,10 @@ private func restart(_ session: Session, _ arguments: Arguments) throws {
     }
     let successor = database.successors.first(where: standbys.contains) ?? standbys[0]
     try requireLastingPromotion(of: successor, from: primary, database, session)
+    try DataLossChecks(session).check(
+        replacing: primary, of: database.primitive,
+        alternative:
+            "To keep them, restart all nodes at once with: \(session.programName) resource restart \(watch.id).")
     let accepted = database.advice.consequences(ofSwitchingTo: successor)
     try accept(accepted, session)
     for node in standbys {

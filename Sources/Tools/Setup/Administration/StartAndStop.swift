@@ -27,7 +27,7 @@ let clusterStopCommand = Command(
 ) { session, arguments in
     var activity = try NodeControl(session).activityIfRunning()
     let (local, others) = try chosenNodes(arguments, session, ownName: activity?.node)
-    try requireNoEssentialRelay(local: local, others, activity, session)
+    try requireHarmlessStop(local: local, others, activity, session)
     let names = others + (local ? ["this node"] : [])
     let fate = arguments.has("all") ? "stopped" : "moved away"
     try confirm(session, "The resources on \(list(names, last: "and")) will be \(fate), and then the daemon will stop.")
@@ -44,7 +44,7 @@ let clusterRestartCommand = Command(
     // The service manager can also restart a daemon that does not answer.
     let activity = try? NodeControl(session).activityIfRunning()
     let (local, others) = try chosenNodes(arguments, session, ownName: activity?.node)
-    try requireNoEssentialRelay(local: local, others, activity, session)
+    try requireHarmlessStop(local: local, others, activity, session)
     // Check first that the daemons can be started again.
     if local { try requireStartableDaemon(session) }
     try SSHLogin.run("lockstepd --check", on: others, session)
@@ -90,11 +90,15 @@ private func start(local: Bool, _ others: [String], _ session: Session) throws(C
     try SSHLogin.run("lockstep cluster start", on: others, session)
 }
 
-private func requireNoEssentialRelay(local: Bool, _ others: [String], _ activity: NodeStatus?, _ session: Session)
+private func requireHarmlessStop(local: Bool, _ others: [String], _ activity: NodeStatus?, _ session: Session)
     throws(CommandFailure)
 {
     guard let activity else { return }
-    try requireNoEssentialRelay(among: others + (local ? [activity.node] : []), activity, session)
+    let nodes = others + (local ? [activity.node] : [])
+    try requireNoEssentialRelay(among: nodes, activity, session)
+    if activity.phase == .member, activity.members.contains(where: { !nodes.contains($0) }) {
+        try DataLossChecks(session).check(draining: nodes)
+    }
 }
 
 /// - Parameter activity: The status of the local daemon, or `nil` if it is not running.

@@ -66,6 +66,7 @@ struct UpgradingCluster {
         let facts = try node.facts(groups: groups)
         checks.checkInstallation(facts, id: node.id)
         if plan.drains { try checks.checkDrain(cib) } else { checks.checkInPlace(cib) }
+        if plan.drains, !isDrained { try DataLossChecks(session).check(draining: [node.name]) }
         if isDrained || !plan.drains { checks.checkClients(facts, isDrained: plan.drains) }
         return checks
     }

@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import CIB
 internal import CommandSession
+internal import PostgreSQLAgent
 internal import ToolSupport
 internal import XMLTree
 
@@ -48,7 +49,8 @@ final class DryRunConnection: ClusterConnection {
     func activity() throws(CommandFailure) -> NodeStatus? { try live.activity() }
 
     func ask(_ node: String, _ task: NodeTask) throws(CommandFailure) -> String {
-        guard task.kind == .inspect else { throw Self.unsupportedInDryRun }
+        let isQuestion = task.kind == .postgreSQL && task.arguments == DatabaseTask.unloggedTables.words
+        guard task.kind == .inspect || isQuestion else { throw Self.unsupportedInDryRun }
         return try live.ask(node, task)
     }
 

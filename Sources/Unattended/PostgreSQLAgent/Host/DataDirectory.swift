@@ -13,7 +13,7 @@ struct DataDirectory {
     let path: String
     let user: DatabaseUser
 
-    private var labelFile: String { path + "/lockstep.label" }
+    var labelFile: String { path + "/lockstep.label" }
 
     func contains(_ name: String) -> Bool { (try? user.acting { fileExists(absolute(name)) }) == true }
 

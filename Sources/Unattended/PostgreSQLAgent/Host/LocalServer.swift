@@ -13,6 +13,8 @@ struct LocalServer {
         private var lines: [Substring] { text.split(separator: "\n", omittingEmptySubsequences: false) }
 
         var id: Int32 { Int32(line(0)) ?? 0 }
+        /// Differs for each start of the server.
+        var run: String { "\(line(0)) \(line(2))" }
         var port: UInt16? { UInt16(line(3)) }
         var isStarting: Bool { line(7).isEmpty || line(7) == "starting" }
         var isStopping: Bool { line(7) == "stopping" }
@@ -218,7 +220,7 @@ struct LocalServer {
             "passfile": "/nonexistent", "sslmode": "disable", "gssencmode": "disable",
             "options":
                 "-c statement_timeout=0 -c lock_timeout=2s -c idle_session_timeout=0 -c log_statement=none "
-                + "-c log_min_duration_statement=-1 -c default_transaction_read_only=off "
+                + "-c log_min_duration_statement=-1 -c log_duration=off -c default_transaction_read_only=off "
                 + "-c default_transaction_isolation=read\\ committed -c client_min_messages=error -c search_path=pg_catalog",
         ])
         func attempt(own: Bool, isReplication: Bool) -> Login {

@@ -67,6 +67,12 @@ final class SQLConnection {
         let began = Instant.now()
         guard let handle = PQconnectdb(target.text) else { throw databaseFailure("out of memory") }
         self.handle = handle
+        defer {
+            // It would end a long CHECKPOINT. Among the options of a login, earlier releases would reject it.
+            if PQstatus(handle) == CONNECTION_OK, PQserverVersion(handle) >= 170_000 {
+                _ = try? query("SET transaction_timeout = 0", within: .seconds(5))
+            }
+        }
         guard PQstatus(handle) != CONNECTION_OK else { return }
         var refusal = Refusal(description: failure.message)
         guard Instant.now() - began < .seconds(1) else { throw refusal }

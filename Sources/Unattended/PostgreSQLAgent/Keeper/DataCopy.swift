@@ -170,7 +170,9 @@ extension DataDirectory {
     var formerDirectories: [String] {
         ([path] + [walDirectory].compactMap(\.self) + tablespaces).flatMap { path in
             names(in: parentDirectory(of: path)).map { normalizedPath("\(parentDirectory(of: path))/\($0)") }.filter {
-                $0.hasPrefix(path + ".old-")
+                // The database that a package had created is not worth an administrator's attention.
+                let former = DataDirectory(path: $0, user: user)
+                return $0.hasPrefix(path + ".old-") && (former.hasUserData || former.hasLostFiles)
             }
         } + formerFilesInTablespaces
     }

@@ -4,19 +4,24 @@ internal import Linux
 internal import NodeSupport
 internal import PostgreSQLRules
 
-/// What the keeper looks after besides the roles of the nodes: its logins, the configuration, the slots and the archive. No
-/// failure in here holds up a decision of the `Keeper`.
+/// What the keeper looks after besides the roles of the nodes: its logins, the configuration, the slots, the archive, the
+/// subscriptions and other units. No failure in here holds up a decision of the `Keeper`.
 final class Housekeeping {
     /// What is wrong with the configuration, which only the next start would show.
     private(set) var mistake: String?
-    /// A failure in here, or a risk that the administrator may have accepted. It must not hide any other problem.
-    var warning: String? { failure?.text ?? risk }
+    /// A failure in here. It must not hide any other problem.
+    var warning: String? { failure?.text ?? subscriptions?.problem }
+    /// How long the keeper may wait without a `glance`.
+    var patience: Duration? { subscriptions?.hasFailed == false ? SubscriptionWatch.interval : nil }
     var hasFailed: Bool { failure != nil }
 
     private let node: DatabaseNode
     private let archive: ArchiveDuty
     private var settings = SettingsWatch()
-    private var risk: String?
+    /// `nil` unless there is a session on a primary.
+    private var subscriptions: SubscriptionWatch?
+    private var units = UnitDuty()
+    private var unlogged: (hasRows: Bool, expiry: Instant)?
     private var failure: (text: String, retry: Instant)?
     private var nextInspection = Instant.now() + .milliseconds(500)
     private var nextProbe = Instant.now() + .seconds(2)
@@ -34,11 +39,18 @@ final class Housekeeping {
                 let text = "the agent cannot \(subject): \(reason(for: error))"
                 if text != failure?.text { server.log(text) }
                 failure = (text, .now() + .seconds(5))
-                if session?.connection.isUsable == true { _ = try? session?.connection.query("ROLLBACK; RESET ALL") }
+                if session?.connection.isUsable == true {
+                    _ = try? session?.connection.query("ROLLBACK; RESET synchronous_commit")
+                }
             }
         }
+        let isPrimary = session != nil && condition.report.state == .primary
+        subscriptions = isPrimary ? subscriptions ?? SubscriptionWatch() : nil
+        glance(session)
+        details.hasUnloggedRows = isPrimary ? hasUnloggedRows() : nil
+        attempt("look after other units") { try units.look(isServing: session != nil, node) }
+        details.unitProblem = units.problem
         if let session {
-            let isPrimary = condition.report.state == .primary
             if isPrimary, condition.score != nil, !session.isPrepared, failure.map({ $0.retry <= .now() }) ?? true {
                 attempt("set up replication") { try prepare(session, state) }
             }
@@ -55,7 +67,7 @@ final class Housekeeping {
                 try archive.askForTimelines(with: settings.restoreCommand, after: timeline, session.connection, state)
             }
         } else {
-            (mistake, risk) = (nil, nil)
+            (mistake, unlogged) = (nil, nil)
         }
         if session != nil || isLockedOut, nextInspection <= .now() {
             nextInspection = .now() + .seconds(session != nil && mistake == nil ? 10 : 2)
@@ -63,6 +75,20 @@ final class Housekeeping {
         }
         if let retry = failure?.retry, retry + .seconds(10) < .now() { failure = nil }
         return archive.look(session?.connection, state, &details)
+    }
+
+    /// Does what cannot wait for the next look.
+    func glance(_ session: AgentSession?) {
+        if let connection = session?.connection, connection.isUsable { subscriptions?.enforce(connection, server) }
+    }
+
+    private func hasUnloggedRows() -> Bool {
+        if let unlogged, .now() < unlogged.expiry { return unlogged.hasRows }
+        let began = Instant.now()
+        let hasRows = !UnloggedTables(server: server).databases.isEmpty
+        // A database may have millions of files.
+        unlogged = (hasRows, .now() + max(.seconds(10), (Instant.now() - began) * 100))
+        return hasRows
     }
 
     /// Nodes and links come and go, and anyone may replace the files. A running server hides a mistake in them until its next start.
@@ -88,13 +114,6 @@ final class Housekeeping {
                 "line \($0.line) of its pg_hba.conf has an error, so it would not start again"
             }
             ?? error.map { "its configuration has an error, so it keeps the last valid settings: \($0)" }
-        // By default, a subscription confirms changes to its publisher before any standby has them.
-        risk = try connection.query(
-            "SELECT quote_ident(subname) FROM pg_subscription WHERE subenabled AND NOT pg_is_in_recovery() "
-                + "AND lower(subsynccommit) NOT IN ('on', 'true', 'remote_apply')"
-        ).first.map {
-            "a failover could lose rows that it has subscribed to. Run: ALTER SUBSCRIPTION \($0[0]) SET (synchronous_commit = on)"
-        }
     }
 
     /// Creates the slots, the roles and the agent's database on a primary.

@@ -183,18 +183,21 @@ final class KeeperLoop {
     }
 
     private func awaitEvent() {
-        var limit = pause
+        var (deadline, count) = (Instant.now() + pause, 0)
         pause = min(pause * 3 / 2, Self.pauses.upperBound)
         guard events != nil else { return sleep(for: .seconds(1)) }
         // Events come in bursts, and one look serves them all.
-        for _ in 0..<50 {
+        while count < 50 {
+            let left = max(deadline - .now(), .milliseconds(1))
+            let limit = min(left, housekeeping.patience ?? left)
             do {
                 guard let event = try events?.next(timeout: limit) else { return events = nil }
                 if event.name == "configuration-adopted" { node.cluster.forgetConfiguration() }
-                (limit, pause) = (.milliseconds(2), min(pause, .milliseconds(200)))
+                (deadline, pause, count) = (.now() + .milliseconds(2), min(pause, .milliseconds(200)), count + 1)
             } catch {
                 if error.code != .timedOut { events = nil }
-                return
+                guard events != nil, limit < left else { return }
+                housekeeping.glance(session)
             }
         }
     }

@@ -42,6 +42,15 @@ struct KeeperProcess {
         }
     }
 
+    /// The file that exists unless the resource is stopped.
+    var phaseFile: String { prefix + ".phase" }
+
+    /// The `run` of the server with which the units of the `DistributionUnit` were last started.
+    var runWithUnits: String? {
+        get { read("units") }
+        nonmutating set { write("units", newValue) }
+    }
+
     /// Whether an administrator has asked for a new copy of the data.
     var isRebuildRequested: Bool {
         get { read("rebuild") != nil }
@@ -128,15 +137,20 @@ struct KeeperProcess {
         write("directory", environment["OCF_RESKEY_data_directory"])
         write("parameters", parameters)
         expectProgress()
-        var process = Subprocess(
-            linkTarget("/proc/self/exe") ?? "lockstep", ["__postgresql", "keeper"],
-            environment: environment.map { "\($0.key)=\($0.value)" }, mode: .detached)
-        (process.input, process.output, process.errorOutput) = (.null, .null, .null)
-        let id = try process.start()
+        let id = try agent("keeper", mode: .detached).start()
         guard note(id, as: "keeper") else {
             Glibc.kill(-id, SIGKILL)
             throw databaseFailure("cannot write \(prefix).keeper")
         }
+    }
+
+    /// Returns the program that carries out another of the agent's actions, with the same parameters.
+    func agent(_ action: String, mode: Subprocess.Mode) -> Subprocess {
+        var process = Subprocess(
+            linkTarget("/proc/self/exe") ?? "lockstep", ["__postgresql", action],
+            environment: environment.map { "\($0.key)=\($0.value)" }, mode: mode)
+        (process.input, process.output, process.errorOutput) = (.null, .null, .null)
+        return process
     }
 
     /// Kills the keeper with its programs, but not the server. Everything that it does may be cut off at any point.

@@ -13,7 +13,7 @@ package enum DatabaseTask {
     case survey(nodeCount: Int?)
     /// The answer has the `problems`.
     case check(DatabaseNeeds)
-    /// Fails if the setup would stop another unit. The answer has `warnings` about the units that it affects otherwise.
+    /// Fails if another unit could not run after the setup. The answer has `warnings` about the units that it affects otherwise.
     case dependents
     /// Creates a database, without starting it.
     case create
@@ -32,6 +32,8 @@ package enum DatabaseTask {
     /// Turns the stopped primary into a database of its own, and has systemd start it. The answer has a `problem`
     /// if systemd has failed to.
     case release
+    /// The answer has phrases for the first few unlogged `tables` that have rows.
+    case unloggedTables
 
     /// The arguments of its `NodeTask`.
     package var words: [String] {
@@ -41,6 +43,7 @@ package enum DatabaseTask {
         case .prepare(let count): ["prepare", count.description]
         case .undo(let survey): ["undo", survey.json.text]
         case .rebuild(let primitive): ["rebuild", primitive]
+        case .unloggedTables: ["unlogged-tables"]
         case .discover, .dependents, .create, .begin, .stop, .enlist, .release: ["\(self)"]
         }
     }
@@ -52,7 +55,7 @@ package enum DatabaseTask {
             .discover, .survey(nodeCount: Int(argument)), json.map { .check(DatabaseNeeds($0)) }, .dependents, .create,
             .begin,
             Int(argument).map { .prepare(nodeCount: $0) }, json.map { .undo(to: DatabaseSurvey($0)) }, .stop, .enlist,
-            .rebuild(primitive: argument), .release,
+            .rebuild(primitive: argument), .release, .unloggedTables,
         ]
         guard let task = candidates.first(where: { $0?.words.first == words.first }) ?? nil else { return nil }
         self = task
@@ -73,9 +76,9 @@ package enum DatabaseTask {
             return .object(["problems": JSON(strings: try needs.problems(in: server.directory, memory))])
         case .undo(let before): try Self.undo(server, to: before, local)
         case .dependents:
-            let debian = server.settings.debianInstance.map { "postgresql@\($0.release)-\($0.name).service" }
-            guard local.hasServiceManager, let unit = server.unit ?? debian else { break }
-            return .object(["warnings": JSON(strings: try Self.examineDependents(of: unit))])
+            return .object(["warnings": JSON(strings: try DistributionUnit(of: server, local)?.examineForSetup() ?? [])]
+            )
+        case .unloggedTables: return .object(["tables": JSON(strings: try UnloggedTables(server: server).withRows())])
         case .create: try Self.create(server)
         case .prepare(let count):
             // An earlier recovery may have fetched the history of timelines that this database has never been on.
@@ -108,30 +111,6 @@ package enum DatabaseTask {
             }
         }
         return .null
-    }
-
-    /// The cluster runs the server without its unit, which stays stopped.
-    private static func examineDependents(of unit: String) throws -> [String] {
-        guard let values = properties("RequiredBy,BoundBy,ConsistsOf,RequisiteOf,WantedBy,Wants", ofUnit: unit) else {
-            throw databaseFailure("cannot tell which units depend on \(unit). To see why, run: systemctl show \(unit)")
-        }
-        func related(_ names: String...) -> [String] {
-            names.flatMap { values[$0]?.split(separator: " ") ?? [] }.map(String.init)
-                .filter { $0 != "postgresql.service" && ($0.hasSuffix(".service") || $0.hasSuffix(".timer")) }
-        }
-        for other in related("RequiredBy", "BoundBy", "ConsistsOf", "RequisiteOf")
-        where properties("ActiveState", ofUnit: other)?["ActiveState"] == "active" {
-            throw databaseFailure(
-                "\(other) requires \(unit), which stays stopped under the cluster, so it would stop too. Remove that dependency first"
-            )
-        }
-        return related("RequiredBy", "BoundBy", "WantedBy").map {
-            "\($0) starts \(unit) outside the cluster. Remove that dependency on every node"
-        }
-            + related("Wants").filter { properties("WantedBy", ofUnit: $0)?["WantedBy"]?.contains(".target") != true }
-            .map {
-                "\($0) will no longer start at boot, because \(unit) stays stopped. Replace it with a job that does not depend on that"
-            }
     }
 
     private static func create(_ server: LocalServer) throws {

@@ -57,6 +57,22 @@ import Testing
         }
     }
 
+    @Test func unloggedTablesAreNamedAndNoSwitchoverIsAdvisedUntilTheirLossIsAccepted() {
+        var advice = advice { primary, standby in
+            (primary.hasUnloggedRows, standby.unitProblem) = (true, "dump.service cannot run")
+            primary.settings = SettingsReport(pending: ["shared_buffers"])
+        }
+        func endings() -> [String] {
+            advice.problems(programName: "crm").map { String($0.split(separator: ": ").last ?? "") }
+        }
+        #expect(
+            endings() == [
+                "crm resource restart db", "crm check acknowledge unlogged-tables", "dump.service cannot run",
+            ])
+        advice.mayEmptyTables = true
+        #expect(endings() == ["crm postgresql restart db", "dump.service cannot run"])
+    }
+
     @Test(arguments: [
         ("shared_buffers", "200", "200", false, "crm postgresql restart db"),
         ("shared_buffers", "200", "100", false, "ALTER SYSTEM"),

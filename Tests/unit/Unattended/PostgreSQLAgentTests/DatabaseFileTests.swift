@@ -198,6 +198,30 @@ import Testing
                 && !directory.formerDirectories.contains { $0.hasPrefix(top + "/space/") })
     }
 
+    @Test func databaseThatAPackageHadCreatedIsNoFormerData() throws {
+        for file in ["global/pg_control", "global/pg_filenode.map", "base/1/PG_VERSION"] {
+            for copy in 1...2 { try write("\(top)/main.old-\(copy)/\(file)") }
+        }
+        try write("\(top)/main.old-2/base/16384/PG_VERSION")
+        #expect(directory.formerDirectories == [top + "/main.old-2"])
+    }
+
+    @Test func unloggedTablesAreKnownByTheirForks() throws {
+        try write("PG_VERSION", "15\n")
+        // An empty table with its index, a logged table, and another release's table.
+        let others = [
+            "base/5/1": "", "base/5/1_init": "", "base/5/2": "page", "base/5/2_init": "page", "base/5/3": "page",
+            "pg_tblspc/9/PG_14_1/6/4": "page", "pg_tblspc/9/PG_14_1/6/4_init": "",
+        ]
+        for (name, text) in others { try write(name, text) }
+        #expect(UnloggedTables(server: server).databases.isEmpty)
+        for place in ["base/7", "pg_tblspc/9/PG_15_1/8"] {
+            try write(place + "/4", "page")
+            try write(place + "/4_init")
+        }
+        #expect(UnloggedTables(server: server).databases == ["7", "8"])
+    }
+
     @Test func everythingThatANodeLacksIsNamed() throws {
         #expect(try DatabaseNeeds(files: ["/bin/sh"], locales: ["C"]).problems(in: directory, memory) == [])
         let needs = DatabaseNeeds(
