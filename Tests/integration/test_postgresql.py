@@ -260,9 +260,11 @@ def test_rolling_restart_applies_settings(new_cluster):
     cluster.crm("postgresql restart db")
     assert connections() == ["120"] * 3
     set_connections(50)
+    cluster.sql(cluster.primary(), "create unlogged table staging as select 7")
+    assert "unlogged" in words(cluster, "cluster stop --all", status=1)
     cluster.crm("--wait resource restart db")
     cluster.wait_until_replicating()
-    assert cluster.sql(cluster.primary(), "show max_connections") == "50"
+    assert cluster.sql(cluster.primary(), "show max_connections; table staging; drop table staging") == "50\n7"
     expect_status(cluster, "to apply max_connections. To restart it, run: lockstep postgresql restart db")
     cluster.wait_until_switchover_is_allowed()
     cluster.crm("postgresql restart db")

@@ -28,10 +28,21 @@ package struct DataLossChecks {
     }
 
     /// Checks the departure of members' resources, as for a standby or a shutdown.
-    package func check(draining nodes: [String]) throws(CommandFailure) {
+    package func check(draining nodes: [String]) throws(CommandFailure) { try check(drainingEach: [nodes]) }
+
+    /// Checks the shutdown of some or all members. When all of a pair start again, a standby waits for the last primary.
+    /// In a larger cluster, any majority that is up first goes ahead.
+    package func check(stopping nodes: [String], among members: [String]) throws(CommandFailure) {
+        guard members.allSatisfy(nodes.contains) else { return try check(draining: nodes) }
+        if members.count > 2 { try check(drainingEach: members.map { [$0] }) }
+    }
+
+    private func check(drainingEach groups: [[String]]) throws(CommandFailure) {
         // A user who cannot read the CIB cannot predict anything.
-        guard try session.connection().isLive, let old = try? session.connection().document() else { return }
-        try requireKeptTables(old.setting(nodes.map { ($0, "standby", "on") }), insteadOf: old)
+        guard try session.connection().isLive, let old = try? session.connection().document(),
+            !ConfigurationReader(old.configuration).databases.isEmpty
+        else { return }
+        for nodes in groups { try requireKeptTables(old.setting(nodes.map { ($0, "standby", "on") }), insteadOf: old) }
     }
 
     // MARK: - Unlogged tables

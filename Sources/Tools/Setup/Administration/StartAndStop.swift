@@ -96,9 +96,7 @@ private func requireHarmlessStop(local: Bool, _ others: [String], _ activity: No
     guard let activity else { return }
     let nodes = others + (local ? [activity.node] : [])
     try requireNoEssentialRelay(among: nodes, activity, session)
-    if activity.phase == .member, activity.members.contains(where: { !nodes.contains($0) }) {
-        try DataLossChecks(session).check(draining: nodes)
-    }
+    if activity.phase == .member { try DataLossChecks(session).check(stopping: nodes, among: activity.members) }
 }
 
 /// - Parameter activity: The status of the local daemon, or `nil` if it is not running.

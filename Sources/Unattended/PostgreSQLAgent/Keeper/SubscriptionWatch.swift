@@ -15,7 +15,7 @@ struct SubscriptionWatch {
 
     /// `ALTER SUBSCRIPTION` changes the same column, but needs a session in the user's database, and runs its event triggers.
     /// A user's statement on a row fails while this one has not committed, so the commit waits for no disk, and the disabled
-    /// subscriptions that a restore creates and then alters are left alone.
+    /// subscriptions that a restore creates and then alters stay unchanged.
     private static let statement = """
         SET LOCAL lock_timeout = '50ms'; SET LOCAL synchronous_commit = off;
         UPDATE pg_subscription SET subsynccommit = 'on'
