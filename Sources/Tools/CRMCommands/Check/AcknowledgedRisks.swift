@@ -41,6 +41,8 @@ let acknowledgeCommand = Command(
           power-loss        A node cannot be fenced if its BMC loses power too
           no-fencing        Fencing is disabled, so resources can run twice
           untested-fencing  Fencing has not been tested
+          unlogged-tables   A change of PostgreSQL's primary empties them
+          redis-crash       A crash empties all copies of Redis without appendonly
           RESOURCE          The resource cannot run anywhere if its node fails
         """,
     options: [CommandOption("revoke", "Warn about these risks again")], words: [.resource]
@@ -48,7 +50,8 @@ let acknowledgeCommand = Command(
     let draft = try session.editor.draft()
     let present = AcknowledgedRisks(ConfigurationReader(draft.configuration)).words
     guard !arguments.words.isEmpty else { return present.forEach { session.console.print($0) } }
-    let known = arguments.has("revoke") ? present : AcknowledgedRisks.Risk.allCases.map(\.rawValue) + draft.resourceIDs
+    let risks = AcknowledgedRisks.Risk.allCases.map(\.rawValue) + DataRisk.allCases.map(\.rawValue)
+    let known = arguments.has("revoke") ? present : risks + draft.resourceIDs
     if let word = arguments.words.first(where: { !known.contains($0) }) {
         throw CommandFailure.noSuchObject(
             "\"\(word)\" is not \(arguments.has("revoke") ? "acknowledged" : "a risk or a resource")",

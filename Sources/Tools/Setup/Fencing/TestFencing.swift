@@ -233,6 +233,7 @@ struct FencingTest {
             count > 2
             && settings?.votes(of: activity.members.filter { $0 != node }, among: activity.members).isQuorate != true
         try requireNoEssentialRelay(among: [node], activity, session)
+        try DataLossChecks(session).check(draining: [node])
         if !session.options.forces {
             if let (other, problem) = activity.witness?.problems.first(where: { $0.key != node }) {
                 throw CommandFailure(

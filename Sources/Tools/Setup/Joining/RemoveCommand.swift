@@ -64,6 +64,7 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
     try requireLastingQuorum(without: node.name, settings)
     try requireOtherCopies(than: node.name, session)
     try requireNoEssentialRelay(among: [node.name], activity, session)
+    try DataLossChecks(session).check(draining: [node.name])
     if activity.members.contains(node.name) { try checkResources(on: node.name, session, arguments) }
     let witness = WitnessPairRemoval(of: node.name, from: settings, session)
     try witness?.prepare(isConfirmed: arguments.has("yes"))

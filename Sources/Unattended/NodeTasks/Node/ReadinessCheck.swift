@@ -97,7 +97,7 @@ struct ReadinessCheck {
             cautious.awaitsOthers = true
             return cautious.findings(about: primitive, advises: advises, budget: &budget)
         }
-        return (isInvalid ? [ignored] : [])
+        return (isInvalid ? [ignored] : []) + ReplicationTraps.findings(about: primitive, node)
             + problems.map {
                 NodeFinding(
                     subject: primitive.id, kind: .notReady,
