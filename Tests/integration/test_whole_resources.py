@@ -59,7 +59,8 @@ def test_wrappers_timers_and_workers_run_on_one_node(pair):
     everything = ("mail@main", "job.service", "batch")
     eventually(lambda: active_on(pair, *everything) == ["n1"] * 3, "all to run on n1")
     eventually(lambda: all(host.run("systemctl", "is-enabled", "mail").returncode for host in pair.hosts), "the unit to be disabled")
-    n2.sh("! systemctl start mail; ! systemctl start job.service; ! systemctl start batch")
+    for unit in ("mail", "job.service", "batch"):
+        n2.sh(f"! systemctl start {unit}")
     assert active_on(pair, *everything) == ["n1"] * 3
 
     for step, node in (("standby", "n2"), ("online", "n1")):
@@ -75,7 +76,10 @@ def test_gate_waits_until_the_cluster_manages_the_unit(pair):
     for name in ("watched", "everywhere", "local"):
         add_service(pair, name)
     n2.sh("systemctl enable --now watched local")
+    n2.write("/etc/init.d/legacy", "#!/bin/sh\n### BEGIN INIT INFO\n# Provides: legacy\n# Default-Start: 2 3 4 5\n### END INIT INFO\nexit 3\n")
+    n2.sh("chmod +x /etc/init.d/legacy; update-rc.d legacy defaults; systemctl is-enabled legacy")
     pair.configure("""
+        primitive legacy lsb:legacy meta target-role=Stopped
         primitive watched systemd:watched meta is-managed=false
         primitive everywhere systemd:everywhere
         clone all everywhere
@@ -83,6 +87,7 @@ def test_gate_waits_until_the_cluster_manages_the_unit(pair):
         location not-there local resource-discovery=never -inf: n2""")
     n1.sh("crm check survive || :")
     assert gates(pair) == ["n1"]
+    n2.sh("! systemctl is-enabled legacy")
     n2.sh("systemctl is-enabled watched; systemctl is-enabled local; systemctl restart watched local; crm resource manage watched")
     eventually(lambda: gates(pair) == ["n1", "n2"], "the gate of the unit that is managed now")
 

@@ -19,6 +19,8 @@ struct GatePlan {
     private(set) var gates: [String: UnitGate] = [:]
     /// The gated units that the cluster manages here, so that the boot must not ask for them.
     private(set) var managedUnits: [String] = []
+    /// The units of the init scripts that the cluster runs itself. They can have no gate, but the boot must not start them.
+    private(set) var managedScripts: [String] = []
     private(set) var findings: [NodeFinding] = []
 
     private let node: NodeView
@@ -48,6 +50,12 @@ struct GatePlan {
             guard UnitGate.choice(in: primitive.meta) == true || isInCharge || present.contains(unit) else { continue }
             addGate(for: resource, present: present)
             if isManaged { managedUnits.append(unit) }
+        }
+        for each in primitives where each.isManaged && !isInMaintenance && node.instances[each.id] != nil {
+            guard let agent = AgentReference(of: each.element), [.lsb, .service].contains(agent.standard),
+                agent.isWellFormed, !agents.isUnit(agent), UnitGate.isWanted(for: each, unit: agent.unitName)
+            else { continue }
+            managedScripts.append(agent.unitName)
         }
         addParts()
         admitEarlierGroupMembers()

@@ -67,11 +67,10 @@ struct GateUpdate {
                     && node.units.names(in: ["WantedBy", "RequiredBy"], of: $0).contains { $0.hasSuffix(".target") }
         }
         do {
-            try removeBootLinks(of: units) { $0.hasSuffix(".target") && plan.gates[$0] == nil }
+            try removeBootLinks(of: units + plan.managedScripts) { $0.hasSuffix(".target") && plan.gates[$0] == nil }
         } catch {
-            for gate in units.prefix(1).compactMap({ plan.gates[$0] }) {
-                report(gate.resource, "\(gate.unit) cannot be disabled at boot (\(error.message))")
-            }
+            let unit = (units + plan.managedScripts).first ?? ""
+            report(plan.gates[unit]?.resource ?? unit, "it cannot be disabled at boot (\(error.message))")
         }
     }
 
