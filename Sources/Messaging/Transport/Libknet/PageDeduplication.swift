@@ -8,10 +8,10 @@ internal import Glibc
 /// the few in use. Those pages are replaced with copy-on-write mappings of one in-memory file with the same content,
 /// which is invisible to libknet.
 enum PageDeduplication {
-    private static let pageSize = 4096
+    private static let pageSize = Int(getpagesize())
     /// The number of pages (1 MB in total) in the in-memory file that is mapped repeatedly over the identical pages. A
     /// smaller file would need more mappings, and a larger one more memory.
-    private static let shared = 256
+    private static let shared = max(1, (1 << 20) / pageSize)
 
     /// Finds the longest run of identical pages in a malloc(3) block, and replaces them with copy-on-write mappings of
     /// one shared file. Does nothing if the run is short.

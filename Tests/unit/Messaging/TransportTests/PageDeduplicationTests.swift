@@ -7,13 +7,14 @@ struct PageDeduplicationTests {
     private static let size = 8 << 20
 
     private func residentPages(_ block: UnsafeMutableRawPointer) -> Int {
-        let start = (UInt(bitPattern: block) + 4095) / 4096 * 4096
-        let count = Self.size / 4096 - 1
+        let page = Int(getpagesize())
+        let first = (Int(bitPattern: block) + page - 1) / page
+        let count = Self.size / page - 1
         // Bit 61 of an entry says that the page belongs to a file, bit 63 that it is resident: proc(5), pagemap.
         var entries = [UInt64](repeating: 0, count: count)
         let file = open("/proc/self/pagemap", O_RDONLY)
         defer { close(file) }
-        guard pread(file, &entries, count * 8, off_t(start / 4096 * 8)) == count * 8 else { return -1 }
+        guard pread(file, &entries, count * 8, off_t(first * 8)) == count * 8 else { return -1 }
         return entries.count { $0 >> 63 == 1 && $0 >> 61 & 1 == 0 }
     }
 
