@@ -25,6 +25,16 @@ int lockstep_watchdog_timeout(int device) {
     return ioctl(device, WDIOC_GETTIMEOUT, &seconds) == 0 ? seconds : -1;
 }
 
+int lockstep_watchdog_pretimeout(int device) {
+    int seconds = -1;
+    return ioctl(device, WDIOC_GETPRETIMEOUT, &seconds) == 0 ? seconds : -1;
+}
+
+int lockstep_watchdog_clear_pretimeout(int device) {
+    int seconds = 0;
+    return ioctl(device, WDIOC_SETPRETIMEOUT, &seconds);
+}
+
 int lockstep_watchdog_enable(int device) {
     int option = WDIOS_ENABLECARD;
     return ioctl(device, WDIOC_SETOPTIONS, &option);

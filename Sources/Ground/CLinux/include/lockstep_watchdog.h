@@ -16,6 +16,12 @@ int lockstep_watchdog_set_timeout(int device, int seconds);
 /// Returns the current timeout in seconds, or -1 with errno if the device does not report it. WDIOC_GETTIMEOUT.
 int lockstep_watchdog_timeout(int device);
 
+/// Returns the pretimeout in seconds, or -1 with errno if the device does not report it. WDIOC_GETPRETIMEOUT.
+int lockstep_watchdog_pretimeout(int device);
+
+/// Turns the pretimeout off. Returns -1 with errno if the device refuses. WDIOC_SETPRETIMEOUT.
+int lockstep_watchdog_clear_pretimeout(int device);
+
 /// Starts the watchdog timer (WDIOC_SETOPTIONS with WDIOS_ENABLECARD). Returns 0, or -1 with errno.
 int lockstep_watchdog_enable(int device);
 

@@ -47,14 +47,14 @@ struct WatchdogCheck {
                 "is in use. Stop sbd or the watchdog daemon, or unset RuntimeWatchdogSec in /etc/systemd/system.conf")
         }
         let wanted = Int32(clamping: timeout.milliseconds / 1000)
+        let driver = WatchdogDriver(descriptor)
+        let pretimeout = driver?.clearPretimeout()
         let supported = shortestTimeout(from: wanted, descriptor)
-        let survivesCrash = directory.root != nil || lockstep_watchdog_survives_close(descriptor) != 0
+        let defect = driver?.defect ?? pretimeout.map { "has a pretimeout of \($0) s that cannot be turned off" }
         let hasDisarmed = writeAll(descriptor, [UInt8(ascii: "V")])
         close(descriptor)
         guard hasDisarmed else { throw unusable("could not be disarmed, and may reset this node") }
-        guard survivesCrash else {
-            throw unusable("would stop if lockstepd crashed (no magic close). Choose another with --watchdog")
-        }
+        if let defect { throw unusable("\(defect). Choose another with --watchdog") }
         guard let supported else { throw unusable("accepts no timeout from \(wanted) s to 10 min") }
         guard supported == wanted else {
             throw unusable(
@@ -109,8 +109,8 @@ struct WatchdogCheck {
         guard isDevice == (directory.root == nil) else {
             throw unusable(isDevice ? "is a real device, which is not allowed with --root" : "is not a device")
         }
-        switch attribute("nowayout") {
-        case "0": return
+        switch attribute("nowayout") ?? ipmiNowayout {
+        case "0", "N": return
         case nil where !isDevice: return
         case nil:
             throw unusable(
@@ -119,6 +119,13 @@ struct WatchdogCheck {
             throw unusable(
                 "cannot be disarmed (nowayout). Load its driver with nowayout=0, or choose another with --watchdog")
         }
+    }
+
+    /// `ipmi_watchdog` provides only /dev/watchdog, and only if no other driver does.
+    private var ipmiNowayout: String? {
+        guard device == WitnessSettings.defaultWatchdogDevice, !Directory.exists(directory.watchdogAttributes(device))
+        else { return nil }
+        return WatchdogDriver.ipmiParameter("nowayout", root: directory.root)
     }
 
     /// Returns the shortest timeout of at least `wanted` seconds that the device reads back unchanged.

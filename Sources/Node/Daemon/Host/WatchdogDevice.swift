@@ -16,7 +16,8 @@ final class WatchdogDevice {
     private let answer: (WatchdogOutcome) -> Void
     private var descriptor: Int32 = -1
     private var path = ""
-    private var isDriver = false
+    private var driver: WatchdogDriver?
+    private var isDriver: Bool { driver != nil }
     private var timeout: Duration = .zero
 
     /// Creates the watchdog without opening the device.
@@ -57,15 +58,12 @@ final class WatchdogDevice {
             answer(.failed("\(failure)"))
             return
         }
-        var identity = [CChar](repeating: 0, count: Int(LOCKSTEP_WATCHDOG_NAME_SIZE))
-        isDriver = lockstep_watchdog_identify(descriptor, &identity) == 0
-        if isDriver, marker != nil, lockstep_watchdog_survives_close(descriptor) == 0 {
+        driver = WatchdogDriver(descriptor)
+        if marker != nil, let defect = driver?.defect {
             disarm()
-            return answer(
-                .failed("the driver of \(path) stops the watchdog if lockstepd crashes; use another device or softdog"))
+            return answer(.failed("\(path) \(defect); use another device or softdog"))
         }
-        if isDriver {
-            let name = String(decoding: identity.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        if let name = driver?.name {
             log.notice("watchdog \(path) (\(name)) will reset this host if lockstepd hangs or crashes")
         } else {
             log.warning("\(path) is not a kernel watchdog device; falling back to writing one byte per ping")
@@ -80,7 +78,11 @@ final class WatchdogDevice {
     /// Sets the timeout. The device may choose a different value, which then applies.
     private func setTimeout(_ wanted: Duration) {
         timeout = wanted
-        if isDriver {
+        if let driver {
+            if let early = driver.clearPretimeout() {
+                log.warning(
+                    "watchdog \(path) keeps its pretimeout, and may stop this host \(early) s before the timeout")
+            }
             let seconds = Int32(clamping: wanted.milliseconds / 1000)
             let hasSet = lockstep_watchdog_set_timeout(descriptor, seconds) == 0
             let actual = lockstep_watchdog_timeout(descriptor)
