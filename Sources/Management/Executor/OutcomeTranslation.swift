@@ -36,7 +36,8 @@ struct OutcomeTranslation {
             self.init(.timedOut, .genericError, "did not complete within \(Self.words(for: request.timeout))")
         case .terminated:
             self.init(.cancelled, .unknown)
-        case .notStarted(.refused(let reason)):
+        // The agent may well be installed, so the probe must not count as having found nothing.
+        case .notStarted(.refused(let reason)) where request.isProbe:
             self.init(.error, .genericError, reason)
         case .notStarted(.secretMissing(let parameter)):
             self.init(.done, .invalidParameter, "Unable to load CIB secrets (this node has no secret for \(parameter))")

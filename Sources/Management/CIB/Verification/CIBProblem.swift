@@ -93,6 +93,7 @@ extension CIBDocument {
         let index = ConfigurationIndex(configuration)
         var found = index.duplicates + ReferenceCheck(index).problems(in: configuration)
         found += OptionCheck(configuration).problems + UnsupportedSetting.problems(in: root)
+        found += EnvironmentCheck.problems(in: configuration)
         found += (configuration.child("resources")?.children("master") ?? []).map { master in
             CIBProblem(
                 .warning,

@@ -88,6 +88,11 @@ struct ClientRequests: Sendable {
                 {
                     throw ClientFailure(.invalid, error.description)
                 }
+                if changed.configuration != cluster.document.configuration,
+                    let problem = changed.oversizedSetting(since: cluster.document)
+                {
+                    throw ClientFailure(.invalid, problem.message)
+                }
                 try WatchdogFencingTimeout.check(changed, in: cluster)
                 change.operations += try HoldingRules(cluster).check(changed)
             }

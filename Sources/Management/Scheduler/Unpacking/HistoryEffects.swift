@@ -48,7 +48,9 @@ extension ClusterReader {
             applyResult(entry, entry.result, &reading)
             return
         case .notInstalled:
-            let response = failureResponse(of: entry, reading)
+            var response = failureResponse(of: entry, reading)
+            // An agent that was not launched has left nothing that `on-fail=fence` would have to end.
+            if response == .fence, entry.hold?.isHeld == false { response = .restart }
             if response == .ignore { reading.response = .ban }
             ban(ancestor, after: reading, .hardError)
             applyFailure(entry, response, &reading)

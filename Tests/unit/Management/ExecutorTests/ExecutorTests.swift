@@ -197,7 +197,7 @@ func request(
         (.timedOut, .timedOut, .genericError),
         (.notStarted(.missing("/x")), .notInstalled, .notInstalled),
         (.notStarted(.notExecutable("/x")), .notInstalled, .notInstalled),
-        (.notStarted(.refused("no memory")), .error, .genericError),
+        (.notStarted(.refused("no memory")), .notInstalled, .notInstalled),
     ])
     func agentOutcomeMapsToExecutionStatusAndResultCode(
         ending: AgentOutcome.Ending, status: ExecutionStatus, code: ResultCode

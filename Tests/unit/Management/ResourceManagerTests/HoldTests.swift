@@ -116,6 +116,30 @@ import XMLTree
         #expect(changes(cluster).filter { !$0.contains("fence") }.isEmpty)
     }
 
+    @Test func launchThatTheKernelRefusesStopsNothingAndFencesNobody() throws {
+        let cluster = try cluster(Self.service("web", operations: "<op id='m' name='monitor' interval='5s'/>"))
+        (cluster.missingAgents, cluster.launchFailure) = (["n1 web"], .refused("Cannot allocate memory"))
+        cluster.run(.seconds(10))
+        #expect(status(cluster).resources(named: "web").map(\.isBlocked) == [true])
+        cluster.missingAgents = []
+        cluster.run(.seconds(10))
+        #expect(status(cluster).resources(named: "web").map(\.isBlocked) == [false])
+        #expect(changes(cluster).isEmpty)
+    }
+
+    @Test(arguments: ["restart", "fence"]) func startThatCannotBeLaunchedMovesOnWithoutFencing(onFail: String) throws {
+        let cluster = try cluster(Self.service("web"))
+        let start = "<op id='s' name='start' interval='0' on-fail='\(onFail)'/>"
+        cluster.setOption("stop-all-resources", "true")
+        try cluster.configure(2, Self.service("logs", operations: start), in: .resources)
+        cluster.run(.seconds(1))
+        (cluster.missingAgents, cluster.launchFailure) = (["n1 logs"], .refused("Argument list too long"))
+        cluster.setOption("stop-all-resources", "false")
+        cluster.run(.seconds(5))
+        #expect(cluster.operations.contains("n1 logs start") && !cluster.operations.contains { $0.contains("fences") })
+        #expect(cluster.nodes.count { $0.active.contains("logs") } == 1)
+    }
+
     @Test func resourceWhoseInterpreterEnvCannotFindIsBlocked() throws {
         let cluster = try cluster(Self.service("web", operations: "<op id='m' name='monitor' interval='5s'/>"))
         cluster.agentsPrint = "/usr/bin/env: 'python2': No such file or directory\n"

@@ -35,6 +35,24 @@ import XMLTree
         return .setAttribute(change)
     }
 
+    @Test(
+        arguments: [
+            ("ocf", "instance_attributes", 1, 140_000, "p0 of r has 140002 bytes"),
+            ("ocf", "meta_attributes", 1, 140_000, "p0 of r has"),
+            ("ocf", "instance_attributes", 10, 120_000, "the settings of r have"),
+            ("ocf", "instance_attributes", 1, 120_000, nil), ("systemd", "meta_attributes", 1, 140_000, nil),
+        ] as [(String, String, Int, Int, String?)])
+    func settingsThatNoAgentCanReceiveAreRefused(standard: String, set: String, count: Int, size: Int, error: String?) {
+        let pairs = (0..<count).map {
+            XMLElement("nvpair", ["id": "p\($0)", "name": "p\($0)", "value": String(repeating: "x", count: size)])
+        }
+        var resource = XMLElement("primitive", ["id": "r", "class": standard, "type": "Dummy"])
+        if standard == "ocf" { resource["provider"] = "lockstep" }
+        resource.children = [XMLElement(set, ["id": "set"], children: pairs)]
+        let message = refusal(.changeCIB([.create(resource, in: .section(.resources))], expectedVersion: nil))
+        #expect(error.map { message?.hasPrefix($0) == true } ?? (message == nil), "\(message ?? "")")
+    }
+
     @Test func attributeThatXMLCannotHoldIsRejectedButCanBeRemoved() {
         #expect(refusal(attribute("a", "\u{1B}[0m"))?.contains("U+001B") == true)
         #expect(refusal(attribute("a\u{1}", "1"))?.contains("U+0001") == true)

@@ -28,7 +28,8 @@ extension TestCluster {
         let place = "\(name(number)) \(resource)"
         invocations["\(place) \(operation)"] = invocation
         if missingAgents.contains(place) {
-            return schedule(.zero, number, .agentFinished(run, AgentOutcome(.notStarted(.notExecutable(resource)))))
+            let failure = launchFailure ?? .notExecutable(resource)
+            return schedule(.zero, number, .agentFinished(run, AgentOutcome(.notStarted(failure))))
         }
         var (code, duration) = behavior(name(number), resource, operation) ?? ordinary(number, resource, operation)
         let target = invocation.environment.first { $0.name == "OCF_RESKEY_CRM_meta_migrate_target" }?.value
