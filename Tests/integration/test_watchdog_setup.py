@@ -1,10 +1,11 @@
 """Setup of watchdogs and of a witness with devices, on hosts that have simulated watchdogs and a stand-in for SSH."""
+import re
 import sys
 import tempfile
 
 import pytest
 
-from harness import REPOSITORY
+from harness import REPOSITORY, read_file
 from harness.lab import CLUSTER, eventually
 
 sys.path.insert(0, f"{REPOSITORY}/Tests/chaos")
@@ -22,8 +23,13 @@ def test_three_nodes_get_watchdog_fencing_while_a_service_keeps_running(request,
     before = cluster.corosync_conf(n1)
     refusal = n1.run("crm", "fencing", "setup", "watchdog", "--watchdog", "/dev/missing", "--yes")
     assert refusal.returncode != 0 and "/dev/missing does not exist" in " ".join(refusal.stderr.split())
+    # The nodes are virtual machines if the host is one.
+    if re.search(r"\bhypervisor\b", read_file("/proc/cpuinfo")):
+        refusal = n1.run("crm", "fencing", "setup", "watchdog", "--yes")
+        assert refusal.returncode != 0 and "n1, n2 and n3 are virtual machines" in " ".join(refusal.stderr.split())
     assert cluster.corosync_conf(n1) == before
 
+    n1.sh("crm check acknowledge paused-vm")
     n1.sh("crm --wait fencing setup watchdog --yes")
     assert [host.pid for host in lab.hosts] == boots and cluster.truth.active()["web"] == service
 
@@ -40,7 +46,7 @@ def test_node_is_powered_on_again_if_the_witness_is_faster_than_its_bmc(request,
     lab, (n1, n2) = cluster.lab, cluster.hosts
     request.addfinalizer(lambda: lab.save_journals(request.node.log_directory))
     lab.form_cluster()
-    n1.sh("crm fencing setup witness 10.77.0.3")
+    n1.sh("crm check acknowledge paused-vm; crm fencing setup witness 10.77.0.3")
     n1.sh("crm --wait " + lab.add_bmcs())
     assert "pcmk_delay_base" not in n1.sh("crm configure show")
     # The loser is still stopping this when the winner sends "off".

@@ -9,6 +9,8 @@ third=10.97.0.100
 mkdir -p "$scratch"/{path,witness,shared} "$scratch"/n{1,2}/{dev,sys/class/watchdog/watchdog0}
 touch "$scratch"/n{1,2}/dev/watchdog
 attributes=$scratch/n2/sys/class/watchdog/watchdog0
+mkdir "$scratch/n2/proc"
+echo "flags : fpu hypervisor" >"$scratch/n2/proc/cpuinfo"
 echo "Software Watchdog" >"$scratch/n1/sys/class/watchdog/watchdog0/identity"
 
 # Only the third host accepts a login. If the file `garble` exists, it receives another key.
@@ -47,6 +49,8 @@ refuses() {
     [ "$(files)" = "$before" ] || fail "files were changed despite: $1"
 }
 
+refuses "n2 is a virtual machine.*check acknowledge paused-vm" $third
+on n1 check acknowledge paused-vm
 refuses "is the cluster node n2" 10.97.0.2
 refuses "could not log in to 10.97.0.9.*lockstep-witness add" 10.97.0.9
 refuses "n2: cannot reach the witness $third port 9" $third --port 9
@@ -56,6 +60,12 @@ rm "$scratch/garble"
 echo 1 >"$attributes/nowayout"
 refuses "n2: the watchdog /dev/watchdog cannot be disarmed" $third
 [ ! -s "$scratch/n2/dev/watchdog" ] || fail "a watchdog with nowayout was opened"
+# ipmi_watchdog has only its module's parameters.
+rm -r "$attributes"
+mkdir -p "$scratch/n2/sys/module/ipmi_watchdog/parameters"
+echo Y >"$scratch/n2/sys/module/ipmi_watchdog/parameters/nowayout"
+refuses "n2: the watchdog /dev/watchdog cannot be disarmed" $third
+mkdir "$attributes"
 echo 0 >"$attributes/nowayout"
 
 says error "lockstep-witness add" fencing setup witness $third --manual

@@ -22,7 +22,9 @@ class Witness:
     def set_up(self):
         commands = guides.tutorial_setup("With a witness")
         expect(len(commands) <= 7, f"the tutorial needs {len(commands)} commands")
-        self.pair.follow(commands)
+        self.pair.follow(commands[:-1])
+        self.pair.alpha.run(f"! {commands[-1][1]} && crm check acknowledge paused-vm")
+        self.pair.follow(commands[-1:])
         self._wait_until_protected()
 
     def power_loss(self):

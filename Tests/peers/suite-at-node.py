@@ -131,6 +131,8 @@ def main():
               and not test.name.startswith("standalone_")]
     chosen.sort(key=lambda test: test.name == "cpg_supply_nodeid")
     configuration, failures = Configuration(), 0
+    if suite == "fencing":
+        call("crm_attribute", "--name", "acknowledged-risks", "--update", "storage-fencing")
     for test in chosen:
         fault = run(test, configuration)
         failures += bool(fault)

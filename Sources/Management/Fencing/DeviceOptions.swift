@@ -154,7 +154,7 @@ struct DeviceOptions {
 
     /// Whether the device only cuts a node off from storage or the network. Such devices need unfencing.
     var leavesNodeRunning: Bool {
-        device.unfences || metadata?.unfences == true
+        device.leavesNodeRunning || metadata?.unfences == true
     }
 
     func timeout(_ action: String) -> Duration? {

@@ -41,10 +41,9 @@ struct EvidenceSources {
 
     init(target: String, _ context: FencerContext) {
         let configuration = context.configuration
-        let usable = configuration.devices.filter {
-            context.mayFence($0.id, target) && !$0.bannedNodes.contains(context.nodeName)
-        }
-        let ways = FencingTopologyPlan(configuration, target: target, action: .off, candidates: usable.map(\.id)).ways
+        let all = configuration.devices.filter { context.mayFence($0.id, target) }
+        let usable = all.filter { !$0.bannedNodes.contains(context.nodeName) }
+        let ways = FencingTopologyPlan(configuration, target: target, action: .off, candidates: all.map(\.id)).ways
             .map { $0.map(\.device) }
         let reporting = usable.compactMap { context.options($0.id) }.filter {
             $0.reportsPower && configuration.ambiguity(of: $0.device, for: target) == nil

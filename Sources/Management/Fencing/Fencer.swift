@@ -125,7 +125,9 @@ package struct Fencer: Sendable {
     ) -> [Effect] {
         if new == configuration { return [] }
         var effects: [Effect] = []
-        if new.devices != configuration.devices || new.levels != configuration.levels {
+        if new.devices != configuration.devices || new.levels != configuration.levels
+            || new.acceptedRisks != configuration.acceptedRisks
+        {
             backoff.reset()
             let changed = configuration.devices.filter { old in
                 new.device(old.id).map { !$0.isSameDevice(as: old) } ?? true
@@ -158,6 +160,9 @@ package struct Fencer: Sendable {
     private mutating func run(_ step: FencingStep, of operation: FencingOperation, _ context: FencerContext) -> [Effect]
     {
         let (request, options) = (operation.request, context.options(step.device))
+        if let objection = context.objectionToDevices(of: operation) {
+            return [.reportStep(step.id, .unable(reason: objection))]
+        }
         if operation.isConfirming, let result = successes.result(replacedBy: step) {
             return [.reportStep(step.id, result)]
         }

@@ -35,12 +35,29 @@ struct FencerContext {
         return "\(target) has shut down cleanly and disarmed its watchdog, so nothing can reset it"
     }
 
+    /// Returns why the devices that an operation is trying would not make its target harmless, or `nil` if they would.
+    ///
+    /// A node that is cut off from storage stops its other resources only if it loses quorum.
+    func objectionToDevices(of operation: FencingOperation) -> String? {
+        let request = operation.request
+        // A member would exit and leave them running. A test has moved them away.
+        let isMemberOfPair =
+            incarnation(of: request.target) != nil && configuration.nodes.count { $0.number != nil } == 2
+        guard request.action != .on, !hasMajority || isMemberOfPair && request.purpose != .trial else { return nil }
+        let leavesItRunning = configuration.needsMajority(operation.presentDevices, toFence: request.target) {
+            options($0.id)?.leavesNodeRunning == true
+        }
+        guard leavesItRunning else { return nil }
+        return
+            "cutting \(request.target) off from storage would not stop its resources; add a device that switches its "
+            + "power, or run: crm check acknowledge \(FencingRisk.storageFencing.rawValue)"
+    }
+
     /// Returns what the success of these devices proves. No devices stand for an administrator's confirmation.
     func proof(of devices: [String]) -> Holding.Proof {
         if devices.isEmpty { return .confirmed }
-        if devices.contains(where: { $0 != FencingConfiguration.watchdog && options($0)?.leavesNodeRunning == false }) {
-            return .poweredOff
-        }
+        let acting = devices.filter { $0 != FencingConfiguration.watchdog }.compactMap { options($0) }
+        if acting.contains(where: { !$0.leavesNodeRunning && !$0.known.isPrecondition }) { return .poweredOff }
         return devices.contains(FencingConfiguration.watchdog) ? .watchdog : .storageFenced
     }
 

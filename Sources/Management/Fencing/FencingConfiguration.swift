@@ -16,6 +16,7 @@ package struct FencingConfiguration: Sendable, Equatable {
     package var seeksEvidence = true
     /// `priority-fencing-delay`.
     package var priorityDelay = Duration.zero
+    package var acceptedRisks: Set<FencingRisk> = []
 
     /// The pseudo device name that stands for watchdog self-fencing wherever fence devices are listed, as in a topology
     /// level.
@@ -212,6 +213,7 @@ extension FencingConfiguration {
         levels = (reader.configuration.child("fencing-topology")?.children("fencing-level") ?? []).compactMap(
             TopologyLevel.init)
         priorityDelay = reader.option("priority-fencing-delay").flatMap { Duration(intervalText: $0) } ?? .zero
+        acceptedRisks = FencingRisk.accepted(in: reader)
     }
 }
 

@@ -210,9 +210,12 @@ package struct FencingOperation: Sendable, Equatable {
 
     /// Returns which of the devices in a successful outcome fenced the target. The others belong to levels that failed.
     func effectiveDevices(among used: [String]) -> [String] {
-        let level = way < plan.ways.count ? plan.ways[way].map(\.device).filter(used.contains) : []
+        let level = presentDevices.filter(used.contains)
         return level.isEmpty ? used : level
     }
+
+    /// The devices of the level that is being tried, or that has succeeded.
+    var presentDevices: [String] { way < plan.ways.count ? plan.ways[way].map(\.device) : [] }
 
     /// Records that the coordinator's request to run `step` on the node `executor` has been delivered to all members.
     mutating func stepDelivered(_ step: FencingStep, _ executor: String) {

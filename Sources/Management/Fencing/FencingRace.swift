@@ -96,7 +96,7 @@ package struct FencingRace: Sendable {
     /// The devices that run until a node that has not crashed is fenced, if they all work.
     private func devices(_ node: String) -> [FencingDevice] {
         var used: [FencingDevice] = []
-        for way in configuration.ways(toFence: node) {
+        for way in configuration.waysInPair(toFence: node) {
             let level = way.compactMap(configuration.device)
             if level.contains(where: { $0.namedHosts?.contains(NodeName(node)) == false }) { continue }
             used += level

@@ -42,7 +42,7 @@ struct FencingTopologyPlan: Sendable, Equatable {
     }
 
     /// Builds the plan for a target node, with one alternative for each of its topology levels. If it has none, each
-    /// device in `candidates` is an alternative of its own.
+    /// device in `candidates` is an alternative of its own, except that the node's PDUs form one together.
     init(_ configuration: FencingConfiguration, target: String, action: FencingAction, candidates: [String]) {
         // A device such as fence_heuristics_ping succeeds without doing anything to the node.
         func fences(_ id: String) -> Bool {
@@ -58,7 +58,11 @@ struct FencingTopologyPlan: Sendable, Equatable {
         } else if levels.isEmpty {
             // Watchdog fencing comes last because it takes longest.
             let reset = configuration.hasWatchdog(target) && action != .on ? [FencingConfiguration.watchdog] : []
-            ways = (candidates + reset).map { [Call(device: $0, action: action, mayFail: false)] }
+            // Each may feed another power supply.
+            let supplies = candidates.filter { configuration.device($0)?.isPowerSupply(of: target) == true }
+            ways = (candidates + reset).filter { !supplies.dropFirst().contains($0) }.map {
+                Self.calls($0 == supplies.first ? supplies : [$0], action, unfencingDevices)
+            }
         } else {
             ways = levels.map { level in
                 Self.calls(level.devices + needed.filter { !level.devices.contains($0) }, action, unfencingDevices)

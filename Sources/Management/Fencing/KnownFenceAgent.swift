@@ -11,7 +11,7 @@ package struct KnownFenceAgent: Sendable {
     package var hostSelector: String?
     /// Its `reboot` is not `off` followed by `on`, although its metadata suggests that.
     package var hasOwnReboot = false
-    /// Its `status` may say "off" while the node is running, so it is no evidence of a failure.
+    /// Its `status` may say "off" for a node that is running or can resume, so it is no evidence of a failure.
     package var hasUnreliableStatus = false
     /// A parameter that makes it do something else than switch the power, such as cutting the network.
     package var otherModeParameters: [String] = []
@@ -19,6 +19,10 @@ package struct KnownFenceAgent: Sendable {
     package var isPrecondition = false
     /// It does nothing to the node, and only waits for a message from its crash kernel.
     package var listensForCrash = false
+    /// It only cuts a node off from storage or the network.
+    package var leavesNodeRunning = false
+    /// It leaves a message for the node, and counts on the node's watchdog if that is not read.
+    package var reliesOnWatchdog = false
     /// What to do if fencing fails with this text in the agent's error message.
     package var remedy: (symptom: String, advice: String)?
 
@@ -54,6 +58,8 @@ package struct KnownFenceAgent: Sendable {
         hasUnreliableStatus = Self.agentsWithUnreliableStatus.contains(name)
         hasOwnReboot = Self.agentsWithOwnReboot.contains(name)
         isPDU = Self.pduAgents.contains(name)
+        leavesNodeRunning = Self.fabricAgents.contains(name)
+        reliesOnWatchdog = name == "sbd" || name == "external/sbd"
         if isPDU { plug = .isNeverNodeName }
         if isPDU || Self.independentAgents.contains(name) { power = .independent }
         if Self.bmcAgents.contains(name) { power = .sharedWithNode }
@@ -104,7 +110,13 @@ package struct KnownFenceAgent: Sendable {
     ]
     private static let agentsWithUnreliableStatus: Set = [
         "aws_vpc_net", "cisco_ucs", "compute", "crosslink", "evacuate", "sbd", "skalar", "virsh",
+        // A state that is missing, or that they do not know, is "off".
+        "amt", "emerson", "ibmblade", "ibmz", "ilo3_ssh", "ilo4_ssh", "ilo5_ssh", "ilo_mp", "ilo_ssh", "intelmodular",
+        "ipdu", "lpar", "rhevm", "wti",
+        // So is a virtual machine that is suspended or paused.
+        "nutanix_ahv", "ovm", "vbox", "vmware", "vmware_rest", "vmware_soap", "vmware_vcloud",
     ]
+    private static let fabricAgents: Set = ["brocade", "cisco_mds", "ifmib", "mpath", "sanbox2", "scsi"]
     private static let bmcAgents: Set = [
         "alom", "amt", "amt_ws", "crosslink", "drac", "drac5", "idrac", "ilo", "ilo2", "ilo3", "ilo3_ssh", "ilo4",
         "ilo4_ssh", "ilo5", "ilo5_ssh", "ilo_mp", "ilo_ssh", "imm", "ipmilan", "ipmilanplus", "ironic", "kdump",
@@ -112,18 +124,18 @@ package struct KnownFenceAgent: Sendable {
         "rsa", "rsb",
     ]
     private static let hypervisorAgents: Set = [
-        "docker", "kubevirt", "ldom", "lpar", "nutanix_ahv", "openstack", "pve", "rhevm", "vbox", "virsh", "virt",
-        "vmware",
-        "vmware_rest", "vmware_soap", "vmware_vcloud", "xenapi", "xvm", "zvm", "zvmip",
+        "docker", "ibmz", "kubevirt", "ldom", "lpar", "nutanix_ahv", "openstack", "ovm", "pve", "rhevm", "skalar",
+        "vbox", "virsh", "virt", "vmware", "vmware_rest", "vmware_soap", "vmware_vcloud", "xenapi", "xvm", "zvm",
+        "zvmip",
     ]
     /// Clouds, blade enclosures, switches and shared storage.
     private static let independentAgents: Set = [
-        "aliyun", "aws", "aws_vpc_net", "azure_arm", "bladecenter", "brocade", "cisco_mds", "cisco_ucs", "gce",
-        "heuristics_ping", "hpblade", "ibm_powervs", "ibm_vpc", "ibmblade", "ifmib", "ilo_moonshot", "intelmodular",
-        "mpath", "sanbox2", "sbd", "scsi", "watchdog",
+        "aliyun", "aws", "aws_vpc_net", "azure_arm", "bladecenter", "brocade", "cisco_mds", "cisco_ucs", "ecloud",
+        "gce", "hds_cb", "hetzner_cloud", "heuristics_ping", "hpblade", "ibm_powervs", "ibm_vpc", "ibmblade", "ifmib",
+        "ilo_moonshot", "intelmodular", "mpath", "ovh", "sanbox2", "sbd", "scsi", "watchdog",
     ]
     private static let pduAgents: Set = [
-        "apc", "apc_snmp", "cyberpower_ssh", "eaton_snmp", "emerson", "eps", "ipdu", "lindypdu", "netio", "powerman",
-        "raritan", "tripplite_snmp", "wti",
+        "apc", "apc_snmp", "cdu", "cyberpower_ssh", "eaton_snmp", "eaton_ssh", "emerson", "eps", "epsr2", "ipdu",
+        "lindypdu", "netio", "powerman", "raritan", "raritan_px3", "shelly_gen2", "tripplite_snmp", "wti",
     ]
 }

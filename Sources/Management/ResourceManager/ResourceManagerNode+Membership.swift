@@ -73,7 +73,7 @@ extension ResourceManagerNode {
         if dc == settings.node { actAsDC() } else { perform(membership.follow(controller: dc)) }
         reportIfInvited()
         attributes.membershipSettled(in: cluster)
-        perform(health.findings.share(in: cluster))
+        perform(health.findings.membershipSettled(in: cluster))
     }
 
     /// Starts or resumes this node's work as DC. After a cold start, the DC first waits for absent nodes

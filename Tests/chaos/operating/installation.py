@@ -78,7 +78,8 @@ class Installation:
             for host in self.nodes:
                 host.bmc.on_command = functools.partial(self._note_power, host)
         elif self.fencing == "witness":
-            self.fencing_setup = f"fencing setup witness {self.network.addresses['w'][0]}"
+            # The tests may run in a virtual machine, but the simulated watchdogs are not paused with the nodes.
+            self.fencing_setup = f"--force fencing setup witness {self.network.addresses['w'][0]}"
         else:
             self.fencing_setup = "configure property stonith-watchdog-timeout=-1"
             first.write("/etc/corosync/corosync.conf", self.corosync_conf(first) + WATCHDOG_SECTION)

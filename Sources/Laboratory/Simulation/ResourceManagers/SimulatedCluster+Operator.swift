@@ -36,6 +36,12 @@ extension SimulatedCluster {
                     ConfigurationEdits.defaults(failureTimeout: site?.failureTimeout, migrates: site?.hasGuests == true)
                 )
             }
+            // The simulated resources can do no harm without the storage.
+            if site?.fencesStorageOnly == true {
+                let risk = XMLElement(
+                    "nvpair", ["id": "risks", "name": "acknowledged-risks", "value": "storage-fencing"])
+                configuration.withChild("crm_config") { $0.children[0].children.append(risk) }
+            }
             guard site?.limitsMigrations == true, options.selfTest != .hideMigrationLimit else { return }
             configuration.withChild("crm_config") {
                 $0.children[0].children.append(

@@ -20,7 +20,7 @@ enum FencingCheck {
             CIBProblem(
                 .error,
                 "no fence device is configured, so no resources will be started. To configure fencing, run: crm fencing setup. "
-                    + "If (and only if) the cluster has no shared data, you can set \(option)=false instead"
+                    + "If (and only if) the cluster has no shared or replicated data and no addresses, you can set \(option)=false instead"
             )
         ]
     }

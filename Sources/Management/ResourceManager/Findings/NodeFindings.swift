@@ -10,7 +10,7 @@ struct NodeFindings: Sendable {
     /// protocol.
     enum Source: UInt8, CaseIterable {
         case units = 1
-        case links, readiness, output, healthChecks, alerts, recoveries
+        case links, readiness, output, healthChecks, alerts, recoveries, host
     }
 
     /// The limits on the findings from one source, and on the bytes of a detail.
@@ -37,8 +37,15 @@ struct NodeFindings: Sendable {
         return share(in: cluster)
     }
 
+    /// Adds what is known about this node's host, and sends the lists that a new membership does not know yet.
+    mutating func membershipSettled(in cluster: ClusterView) -> [ComponentEffect] {
+        let isVirtual = cluster.settings.isVirtualMachine
+        return replace(
+            .host, with: isVirtual ? [NodeFinding(subject: "", kind: .virtualMachine, detail: "")] : [], in: cluster)
+    }
+
     /// Sends the lists that the other members do not know yet.
-    mutating func share(in cluster: ClusterView) -> [ComponentEffect] {
+    private mutating func share(in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isSettled else { return [] }
         defer { sent = own }
         return Source.allCases.filter { own[$0] ?? [] != sent[$0] ?? [] }.map {

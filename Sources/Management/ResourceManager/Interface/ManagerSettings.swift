@@ -42,6 +42,8 @@ package struct ManagerSettings: Sendable, Equatable {
     package var watchdog: WatchdogLimits?
     /// Identifies this host and its boot, so that the members can tell a reboot from a second host with this node's ID.
     package var host: HostIdentity?
+    /// Whether the host can be paused together with its watchdog.
+    package var isVirtualMachine = false
     /// What earlier daemons have left in the journal since the host booted, apart from `executor.inventory`.
     package var memories: [JournalNote.Memory: String] = [:]
     /// The number of CPUs, at least 1 (the default). It scales the load measurement and the number of concurrent

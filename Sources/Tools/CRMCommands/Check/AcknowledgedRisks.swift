@@ -3,6 +3,7 @@ internal import CIB
 internal import CIBReading
 internal import CRMSyntax
 internal import CommandSession
+internal import Fencing
 internal import NodeTasks
 internal import ToolSupport
 internal import XMLTree
@@ -42,13 +43,19 @@ let acknowledgeCommand = Command(
           no-fencing        Fencing is disabled, so resources can run twice
           untested-fencing  Fencing has not been tested
           RESOURCE          The resource cannot run anywhere if its node fails
+
+        These change what Lockstep allows:
+          paused-vm         Set up watchdogs as the only fencing of virtual machines
+          separate-pdus     Do not warn about a level with only some of a node's PDUs
+          storage-fencing   Fail over in a pair after only cutting off storage
         """,
     options: [CommandOption("revoke", "Warn about these risks again")], words: [.resource]
 ) { session, arguments in
     let draft = try session.editor.draft()
     let present = AcknowledgedRisks(ConfigurationReader(draft.configuration)).words
     guard !arguments.words.isEmpty else { return present.forEach { session.console.print($0) } }
-    let known = arguments.has("revoke") ? present : AcknowledgedRisks.Risk.allCases.map(\.rawValue) + draft.resourceIDs
+    let risks = AcknowledgedRisks.Risk.allCases.map(\.rawValue) + FencingRisk.allCases.map(\.rawValue)
+    let known = arguments.has("revoke") ? present : risks + draft.resourceIDs
     if let word = arguments.words.first(where: { !known.contains($0) }) {
         throw CommandFailure.noSuchObject(
             "\"\(word)\" is not \(arguments.has("revoke") ? "acknowledged" : "a risk or a resource")",

@@ -325,8 +325,10 @@ struct FailureSimulation {
             survival.obstacle = "the cluster is in maintenance mode"
         } else if let node = strongest.notFenced.sorted().first {
             let failed = failedDevices.intersection(fencing.ways(toFence: node).joined()).sorted()
+            let storage = fencing.hasOnlyStorageFencing(node) ? " (storage fencing would leave it running)" : ""
             survival.obstacle =
-                "no fence device can fence \(node)" + (failed.isEmpty ? "" : " (\(list(failed, last: "and")) failed)")
+                "no fence device can fence \(node)"
+                + (failed.isEmpty ? storage : " (\(list(failed, last: "and")) failed)")
         }
         if survival.obstacle == nil { explain(&survival, strongest) }
         return survival

@@ -55,7 +55,7 @@ private func whyUnmanaged(
     }
     return (
         "all resources are unmanaged because fencing is enabled but no fence device is configured",
-        "To set up fencing, run: \(session.programName) fencing setup. If the cluster has no shared data, "
-            + "you can instead run: \(session.programName) configure property stonith-enabled=false"
+        "To set up fencing, run: \(session.programName) fencing setup. If the cluster has no shared or replicated "
+            + "data and no addresses, you can instead run: \(session.programName) configure property stonith-enabled=false"
     )
 }

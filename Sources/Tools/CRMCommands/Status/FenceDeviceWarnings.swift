@@ -1,3 +1,4 @@
+internal import APIMessages
 internal import Basics
 internal import CommandSession
 internal import CorosyncConf
@@ -28,10 +29,13 @@ extension FencingRace.Shortfall {
 func fenceDeviceWarnings(_ present: ClusterSnapshot, _ session: Session) -> [String] {
     guard present.status.summary.options.isFencingEnabled else { return [] }
     let fencing = present.fencing()
-    var lines = fencing.knownProblems
-    if let shortfall = FencingRace(fencing)?.shortfall,
-        (try? LocalCorosyncConfiguration(session))?.settings.hasFencingRace == true
-    {
+    let settings = (try? LocalCorosyncConfiguration(session))?.settings
+    let risks = FencingRisks(fencing, programName: session.programName)
+    let hasWatchdogs = fencing.nodes.count > 1 && fencing.nodes.contains { fencing.reliesOnWatchdogAlone($0.name) }
+    let machines = hasWatchdogs ? (try? session.connection().activity())?.virtualMachines ?? [] : []
+    let found = [settings.flatMap(risks.storageAlone), risks.pausedWatchdogs(of: machines), risks.separatePDUs]
+    var lines = found.compactMap { $0.map { "\($0.problem). \($0.remedy)" } } + fencing.knownProblems
+    if let shortfall = FencingRace(fencing)?.shortfall, settings?.hasFencingRace == true {
         lines.append(
             "If the network between the nodes fails, " + shortfall.explanation(programName: session.programName))
     }

@@ -22,7 +22,8 @@ package let fencingLevel = CommandLevel(
                   fencing setup fence_ipmilan username=admin password=- n1:ip=10.0.9.1 n2:ip=10.0.9.2
 
                 If every node has a device, this adds another: fence_kdump before the others, a second PDU together
-                with the first, and anything else as a fallback. --level overrides that.
+                with the first, and other known devices as a fallback. --level overrides that, and is required for a device
+                of an unknown kind.
 
                 Three or more nodes can be fenced by their own watchdogs. This needs SSH access for root.
                   fencing setup watchdog
@@ -31,6 +32,9 @@ package let fencingLevel = CommandLevel(
                 a directory that both nodes mount from one. A node that loses the witness's decision stops its
                 resources, or is reset by its watchdog. Resources keep running during the setup.
                   fencing setup witness 10.0.0.3
+
+                Setup refuses watchdogs as the only fencing of virtual machines, and storage fencing alone in a pair,
+                unless you have accepted that with "check acknowledge".
                 """,
             options: [
                 CommandOption("for-real", "Then power-cycle each node as a test, this node last"), yesOption,

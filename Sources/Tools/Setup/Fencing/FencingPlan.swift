@@ -35,7 +35,9 @@ struct PlannedDevice: Sendable, Equatable {
         for name in ["pcmk_reboot_timeout", "pcmk_off_timeout"] where self[name] == nil {
             if let time = known.stopTime { values.append(.init(name, "\((time * 10).milliseconds / 1000)s")) }
         }
-        return FencingDevice(id: id, agent: agent, parameters: values)
+        var device = FencingDevice(id: id, agent: agent, parameters: values)
+        device.unfences = unfences
+        return device
     }
 
     /// What to check if a device on the network does not respond, followed by a space. Empty for other devices.
@@ -140,6 +142,7 @@ struct FencingPlan {
                 ways[index].insert(device.id, at: 0)
             }
         case nil:
+            try requireKnownKinds(of: device, besides: ways)
             // A node is down only while all its power supplies are off.
             if known.isPDU, let index = ways.firstIndex(where: { $0.contains { isKind($0, \.isPDU) } }) {
                 ways[index].append(device.id)
@@ -153,20 +156,46 @@ struct FencingPlan {
         }
     }
 
+    /// Throws if the new device and an existing one might each switch one power supply. As a fallback, the new one would then
+    /// leave the node running.
+    private func requireKnownKinds(of device: PlannedDevice, besides ways: [[String]]) throws(CommandFailure) {
+        let (known, isUnknown) = (device.known, device.known.power == .unknown && !device.unfences)
+        let rivals = ways.enumerated().flatMap { index, way in
+            way.compactMap(present.device).map { (level: index + 1, device: $0, known: KnownFenceAgent($0.agent)) }
+        }.filter { rival in
+            guard !rival.known.listensForCrash, !rival.known.isPrecondition, !rival.device.unfences else {
+                return false
+            }
+            return isUnknown || known.isPDU && rival.known.power == .unknown
+        }
+        guard let rival = rivals.first(where: { $0.known.isPDU }) ?? rivals.first else { return }
+        throw .usage(
+            "cannot tell whether \(isUnknown ? device.agent : rival.device.agent) switches all power of \(device.node), or only one supply",
+            advice: "Nothing was changed. If both the new device and \(rival.device.id) must cut the power, add "
+                + "--level \(rival.level). If each is enough by itself, add --level last.")
+    }
+
+    /// The configuration as it will be.
+    var result: FencingConfiguration {
+        var planned = present
+        planned.devices += devices.map(\.configured)
+        planned.levels.removeAll { level in levels.contains { level.target == .node(NodeName($0.node)) } }
+        planned.levels += levels.flatMap { node, ways in
+            ways.enumerated().map { TopologyLevel(index: $0 + 1, target: .node(NodeName(node)), devices: $1) }
+        }
+        return planned
+    }
+
     /// Delays the fencing of one node of a pair, so that it survives a partition, unless the delays already ensure that or
     /// the user has given one.
     ///
     /// - Parameter queryTime: How long the slowest device took to answer a query.
     mutating func addHeadStart(among nodes: [String], queryTime: Duration) {
         let delays = ["pcmk_delay_base", "pcmk_delay_max", "delay"]
-        var planned = present
-        planned.devices += devices.map(\.configured)
-        planned.levels = levels.flatMap { node, ways in
-            ways.enumerated().map { TopologyLevel(index: $0 + 1, target: .node(NodeName(node)), devices: $1) }
-        }
+        let planned = result
         guard let shortfall = FencingRace(planned)?.shortfall else { return }
         // A device that is tried before the delayed one takes the head start away.
-        let leading = Set(nodes.flatMap { planned.ways(toFence: $0).first ?? [] })
+        let leading = Set(nodes.flatMap { planned.waysInPair(toFence: $0).first ?? [] })
         let hasDelay = planned.devices.contains { device in
             leading.contains(device.id) && delays.contains { device[$0] != nil }
         }
@@ -179,7 +208,8 @@ struct FencingPlan {
                     + "\(shortfall.device) set pcmk_delay_base \(shortfall.setting)")
         }
         // Powering a node off takes a query before and at least one after, and the first node's agent may be slower.
-        let rival = planned.ways(toFence: nodes.first { $0 != first.node } ?? "").first?.last.flatMap(planned.device)
+        let rival = planned.waysInPair(toFence: nodes.first { $0 != first.node } ?? "").first?.last.flatMap(
+            planned.device)
         let delay = FencingRace.untestedHeadStart(agent: rival?.agent) + max(.zero, queryTime - .seconds(1)) * 4
         devices[0].automaticDelay = "\(delay.milliseconds / 1000)s"
         notes.append(

@@ -99,6 +99,11 @@ private func setUpDevices(_ session: Session, _ arguments: Arguments) throws {
             "every node already has this fence device, so nothing was changed. To change a parameter, use "
                 + "\"\(session.programName) resource param\" or \"\(session.programName) resource secret\"")
     }
+    let risks = FencingRisks(plan.result, programName: session.programName)
+    if plan.devices.contains(where: \.unfences), let finding = settings.flatMap(risks.storageAlone) {
+        throw CommandFailure(.unsafe, finding.problem, advice: "Nothing was changed. " + finding.remedy)
+    }
+    if plan.devices.contains(where: \.known.reliesOnWatchdog) { try refusePausedWatchdogs(session) }
     for device in plan.devices {
         for parameter in device.parameters where device.secrets.contains(parameter.name) {
             try requireStorableSecret(

@@ -1,8 +1,19 @@
+internal import APIMessages
 internal import CRMCommands
 internal import CRMSyntax
 internal import CommandSession
 internal import CorosyncConf
+internal import Fencing
 internal import ToolSupport
+
+/// Throws if a watchdog would become the only fencing of a virtual machine, unless the user has accepted that.
+func refusePausedWatchdogs(_ session: Session) throws {
+    let fencing = try session.cluster.snapshot(of: session.connection().document()).fencing()
+    let machines = try session.connection().activity()?.virtualMachines ?? []
+    let risks = FencingRisks(fencing, programName: session.programName)
+    guard !session.options.forces, let finding = risks.pausedWatchdogs(of: machines, isPlanned: true) else { return }
+    throw CommandFailure(.unsafe, finding.problem, advice: "Nothing was changed. " + finding.remedy)
+}
 
 /// `fencing setup watchdog`: has each node reset by its own watchdog when it loses quorum. The daemons restart one at a
 /// time, and resources keep running.
@@ -32,6 +43,7 @@ func setUpWatchdogs(_ session: Session, _ arguments: Arguments) throws {
     if isConfigured, try session.editor.draft().clusterOption("fencing-watchdog-timeout") != nil {
         return session.console.note("every node is already fenced by its watchdog")
     }
+    try refusePausedWatchdogs(session)
     try requireConsent(
         "From now on, a node that loses quorum is reset by \(device). This restarts lockstepd on one node at a time, "
             + "while resources keep running.", isGiven: arguments.has("yes") || !session.console.isTerminal, session)

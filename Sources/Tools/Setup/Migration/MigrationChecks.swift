@@ -1,7 +1,9 @@
 internal import Basics
 internal import CIB
 internal import CIBReading
+internal import CRMCommands
 internal import CorosyncConf
+internal import Fencing
 internal import Incidents
 internal import Scheduler
 internal import ToolSupport
@@ -29,6 +31,14 @@ struct MigrationChecks {
             errors.append(
                 "corosync.conf configures a witness or watchdog_fencing, which Pacemaker does not support, and which "
                     + "could reset a node during the switch. Replace it with a fence device.")
+        }
+        let fencing = FencingConfiguration(ConfigurationReader(cib.document.configuration))
+        if destination == .lockstep, cib.status.summary.options.isFencingEnabled,
+            let finding = FencingRisks(fencing, programName: "lockstep").storageAlone(settings)
+        {
+            risks.append(
+                "\(finding.problem). Add a device that switches power. If nothing can do harm without the storage, run: "
+                    + "crm_attribute --name acknowledged-risks --update \(FencingRisk.storageFencing.rawValue)")
         }
         let crypto = settings.totem.crypto
         if destination == .pacemaker, crypto.isRequired == nil, crypto.cipher == nil {

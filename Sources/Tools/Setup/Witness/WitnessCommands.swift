@@ -39,14 +39,12 @@ func setUpWitness(_ words: [String], _ session: Session, _ arguments: Arguments)
             "the cluster already uses the witness \(present.location) and the watchdog \(present.watchdogDevice)",
             advice: "To change either, first run: \(program) fencing remove witness")
     }
+    if present == nil { try refusePausedWatchdogs(session) }
     var setup = try WitnessSetup(session, local, at: location, watchdog: device)
     try setup.run(login: arguments.has("manual") ? nil : place)
     try WitnessSteps(session).setClusterOptions(["stonith-watchdog-timeout": "-1", "stonith-enabled": "true"])
     session.console.note("both nodes use the witness, and fencing is enabled")
     for line in WitnessWarnings(session).witnessSummary() { session.console.printLines(line) }
-    session.console.note(
-        "in a virtual machine, softdog and emulated watchdogs are paused together with the guest. After a long pause, "
-            + "a resource can briefly run twice. If that could corrupt data, also add the hypervisor's fence agent")
     if arguments.has("for-real") {
         try session.run(["fencing", "setup", "--for-real"] + (arguments.has("yes") ? ["--yes"] : []))
     }

@@ -119,6 +119,14 @@ import XMLTree
         }
     }
 
+    @Test(arguments: ["lpar", "rhevm", "ibmz", "ilo5_ssh", "vmware_rest", "pve"])
+    func agentThatTakesAnUnknownStateForOffIsNoEvidence(agent: String) {
+        var watcher = Watcher([agent: 0])
+        watcher.answers[agent] = 2
+        watcher.suspect()
+        #expect(watcher.evidence.isEmpty == (agent != "pve"))
+    }
+
     @Test func powerStatusQueriesAreRateLimited() {
         var watcher = Watcher(["pdu": 0])
         for _ in 0..<600 {

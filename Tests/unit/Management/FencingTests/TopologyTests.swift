@@ -151,4 +151,15 @@ import XMLTree
         site.fence("b")
         #expect(site.runs.map(\.input) == [["action=reboot", "nodename=b", "plug=b"]])
     }
+
+    @Test func pdusWithoutFencingLevelsAreSwitchedOffTogether() throws {
+        var configuration = devices(device("left", ["pcmk_host_list": "b"]), device("right", ["pcmk_host_list": "b"]))
+        (configuration.devices[0].agent, configuration.devices[1].agent) = ("fence_apc", "fence_raritan_px3")
+        var site = Site(["a"], configuration)
+        site.fence("b", .off)
+        try site.endRun(.exited(0))
+        #expect(site.outcomes.isEmpty)
+        try site.endRun(.exited(0))
+        #expect(site.steps.map(\.device) == ["left", "right"] && site.outcomes.map(\.result) == [.succeeded])
+    }
 }

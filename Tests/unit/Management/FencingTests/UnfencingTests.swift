@@ -44,6 +44,20 @@ import XMLTree
         #expect(site.outcomes.map(\.result) == [.succeeded])
     }
 
+    /// The agent's metadata is all that shows what the first device does.
+    @Test func pairSkipsStorageFencingForALevelThatSwitchesPower() throws {
+        var configuration = devices(device("disks", ["pcmk_host_list": "b"]), device("power", ["pcmk_host_list": "b"]))
+        configuration.devices[1].agent = "fence_y"
+        configuration.nodes = [.init(name: "a", number: 1), .init(name: "b", number: 2)]
+        var site = Site(["a"], configuration, metadata: nil)
+        for (run, text) in zip(site.runs, [Self.reservations, Site.metadata]) {
+            site.end(run.id, on: "a", .exited(0), text)
+        }
+        site.fence("b")
+        try site.endRun(.exited(0))
+        #expect(site.outcomes.map(\.result) == [.succeeded] && site.outcomes.first?.devices.last == "power")
+    }
+
     private static let reservations = """
         <resource-agent name="fence_x"><parameters><parameter name="nodeid"/></parameters>
         <actions><action name="on" on_target="1" automatic="1"/><action name="off"/></actions></resource-agent>

@@ -103,8 +103,7 @@ import XMLTree
         }
     }
 
-    /// Found by the simulator.
-    @Test func nodeThatRejoinsWhileItIsBeingCutOffIsUnfencedAfterwards() throws {
+    private func pairWithStorageFencing() throws -> TestCluster {
         let cluster = TestCluster(2)
         cluster.fencingCutsOff = true
         for node in 1...2 { cluster.start(node) }
@@ -115,6 +114,44 @@ import XMLTree
             1, fenceDevice.dropLast("</primitive>".count) + provides + "</primitive>", in: .resources)
         try cluster.addWeb(withFencing: true)
         cluster.run(.seconds(2))
+        try #require(cluster.nodes[0].active.contains("web"))
+        return cluster
+    }
+
+    private func acceptStorageFencing(on node: Int, _ cluster: TestCluster) throws {
+        let risk = "<nvpair id='risk' name='acknowledged-risks' value='power-loss storage-fencing'/>"
+        try cluster.configure(
+            node, "<cluster_property_set id='risks'>\(risk)</cluster_property_set>", in: .clusterOptions)
+        cluster.run(.seconds(2))
+    }
+
+    @Test func pairTakesOverAfterStorageFencingOnlyIfThatIsAccepted() throws {
+        let cluster = try pairWithStorageFencing()
+        cluster.cut(1)
+        cluster.run(.seconds(60))
+        #expect(!cluster.operations.contains { $0.contains(" fences ") })
+        #expect(cluster.nodes.map { $0.active.contains("web") } == [true, false])
+        try acceptStorageFencing(on: 2, cluster)
+        #expect(cluster.operations.contains("n2 fences n1") && cluster.nodes[1].active.contains("web"))
+    }
+
+    @Test func storageFencingDoesNotReplaceAFailedStopInAPair() throws {
+        let cluster = try pairWithStorageFencing()
+        cluster.behavior = { _, _, operation in operation == "stop" ? (1, .zero) : nil }
+        try cluster.configure(1, "<rsc_location id='ban' rsc='web' node='n1' score='-INFINITY'/>", in: .constraints)
+        cluster.run(.seconds(30))
+        #expect(cluster.operations.contains("n1 web stop") && !cluster.operations.contains("n2 web start"))
+    }
+
+    @Test func membersLearnWhichOfThemAreVirtualMachines() throws {
+        let cluster = try fencedCluster(3) { $0.virtualMachines = [1, 3] }
+        #expect(cluster[2].status.virtualMachines == ["n1", "n3"])
+    }
+
+    /// Found by the simulator.
+    @Test func nodeThatRejoinsWhileItIsBeingCutOffIsUnfencedAfterwards() throws {
+        let cluster = try pairWithStorageFencing()
+        try acceptStorageFencing(on: 1, cluster)
         cluster.fenceBehavior = { _ in (0, .seconds(10)) }
         cluster.crash(2)
         cluster.run(.seconds(1))

@@ -60,6 +60,9 @@ final class TestCluster {
     var refusedStates: [String: Int32] = [:]
     /// The agents that cannot be launched, as `n1 web`.
     var missingAgents: Set<String> = []
+    /// Why those agents cannot be launched, if they are executable.
+    var launchFailure: AgentOutcome.StartFailure?
+    var virtualMachines: Set<Int> = []
     /// Whether a guest runs on its target as soon as a `migrate_to` begins, even one that fails.
     var movesGuests = false
     /// The last call of each operation, by `n1 web stop`.
@@ -178,6 +181,7 @@ final class TestCluster {
         if !sparesLateNodes { settings.lateNodeGrace = .zero }
         settings.watchdog = watchdog
         settings.host = hosts[number]
+        settings.isVirtualMachine = virtualMachines.contains(number)
         settings.executor.interruptedActions = interruptedActions
         settings.executor.inventory = Inventory(journal: Array(activeInJournal[number, default: [:]].values))
         settings.memories = memories[number] ?? [:]
