@@ -7,7 +7,7 @@ mkdir "$scratch/agents"
 cat >"$scratch/agents/fence_gate" <<'AGENT'
 #!/bin/sh
 # Writes down whom it is to let in or keep out, and where it runs.
-input=$(cat)
+if [ "$*" = "-o metadata" ]; then input=action=metadata; else input=$(cat); fi
 value() { echo "$input" | sed -n "s/^$1=//p"; }
 case $(value action) in
 metadata)
@@ -22,6 +22,8 @@ chmod 755 "$scratch/agents/fence_gate"
 write_configuration n1=127.65.9.1 n2=127.65.8.2
 set_daemon_options "n1 n2" "fence_agents: $scratch/agents"
 start_pair
+if on n1 fencing setup fence_gate n1:disk=a n2:disk=b >"$scratch/said" 2>&1; then fail "setup accepted storage fencing alone in a pair"; fi
+grep -q "can only be cut off from storage" "$scratch/said" || fail "unexpected refusal: $(cat "$scratch/said")"
 on n1 configure load update - >/dev/null <<LINES
 primitive red stonith:fence_gate params disk=red log=$scratch/calls pcmk_host_list="n1 n2" meta provides=unfencing
 primitive blue stonith:fence_gate params disk=blue log=$scratch/calls pcmk_host_list="n1 n2" meta provides=unfencing
@@ -34,4 +36,5 @@ for node in n1 n2; do
 done
 wait_for 20 "the service to run" runs_on n1 web "n[12]"
 ! grep -v '^on n1 for .* at n1$\|^on n2 for .* at n2$' "$scratch/calls" || fail "a node was let in from elsewhere"
+on n1 status | grep "can only be cut off from storage" || fail "the status does not name the risk: $(on n1 status)"
 echo "both disks let both nodes in"

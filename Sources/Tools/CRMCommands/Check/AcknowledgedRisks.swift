@@ -42,11 +42,11 @@ let acknowledgeCommand = Command(
           power-loss        A node cannot be fenced if its BMC loses power too
           no-fencing        Fencing is disabled, so resources can run twice
           untested-fencing  Fencing has not been tested
+          separate-pdus     A fencing level has only some of a node's PDUs
           RESOURCE          The resource cannot run anywhere if its node fails
 
         These change what Lockstep allows:
           paused-vm         Set up watchdogs as the only fencing of virtual machines
-          separate-pdus     Do not warn about a level with only some of a node's PDUs
           storage-fencing   Fail over in a pair after only cutting off storage
         """,
     options: [CommandOption("revoke", "Warn about these risks again")], words: [.resource]
