@@ -3,6 +3,7 @@ internal import CIB
 internal import CIBReading
 internal import CRMSyntax
 internal import CommandSession
+internal import Fencing
 internal import NodeTasks
 internal import ToolSupport
 internal import XMLTree
@@ -41,16 +42,23 @@ let acknowledgeCommand = Command(
           power-loss        A node cannot be fenced if its BMC loses power too
           no-fencing        Fencing is disabled, so resources can run twice
           untested-fencing  Fencing has not been tested
-          unlogged-tables   A change of PostgreSQL's primary empties them
-          redis-crash       A crash empties all copies of Redis without appendonly
+          separate-pdus     A fencing level has only some of a node's PDUs
           RESOURCE          The resource cannot run anywhere if its node fails
+
+        These change what Lockstep allows:
+          paused-vm         Set up watchdogs as the only fencing of virtual machines
+          storage-fencing   Fail over in a pair after only cutting off storage
+          unlogged-tables   Empty them when PostgreSQL's primary changes
+          redis-crash       Let a crash empty all copies of Redis without appendonly
         """,
     options: [CommandOption("revoke", "Warn about these risks again")], words: [.resource]
 ) { session, arguments in
     let draft = try session.editor.draft()
     let present = AcknowledgedRisks(ConfigurationReader(draft.configuration)).words
     guard !arguments.words.isEmpty else { return present.forEach { session.console.print($0) } }
-    let risks = AcknowledgedRisks.Risk.allCases.map(\.rawValue) + DataRisk.allCases.map(\.rawValue)
+    let risks =
+        AcknowledgedRisks.Risk.allCases.map(\.rawValue) + FencingRisk.allCases.map(\.rawValue)
+        + DataRisk.allCases.map(\.rawValue)
     let known = arguments.has("revoke") ? present : risks + draft.resourceIDs
     if let word = arguments.words.first(where: { !known.contains($0) }) {
         throw CommandFailure.noSuchObject(
