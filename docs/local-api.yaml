@@ -695,7 +695,7 @@ components:
               properties:
                 subject: { type: string, description: The ID of a primitive or alert }
                 kind:
-                  enum: [unit_missing, unit_enabled, unit_generated_for_boot, not_ready, not_validated, file, link_down, output, health_check_ignored, health_check_never_passed, recovery_delayed, left_running, obstacle, fingerprint, large_files, alert_failed, web_certificate]
+                  enum: [unit_missing, unit_enabled, unit_generated_for_boot, not_ready, not_validated, file, link_down, output, health_check_ignored, health_check_never_passed, recovery_delayed, left_running, obstacle, fingerprint, large_files, alert_failed, web_certificate, virtual_machine]
                 detail: { type: string }
         pacemaker_nodes:
           type: array

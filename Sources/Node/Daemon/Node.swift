@@ -459,6 +459,7 @@ extension Node {
             lastSchedule: SchedulerInputArchive(directory: settings.directory.schedulerInputs).lastNumber ?? 0)
         managerSettings.watchdog = settings.watchdogLimits
         managerSettings.host = host
+        managerSettings.isVirtualMachine = isVirtualMachine(root: settings.directory.root)
         managerSettings.crashReport = crashes?.reportOfPredecessor
         managerSettings.restartWait =
             cluster.effectiveToken + cluster.totem.effectiveConsensus(nodeCount: cluster.nodes.count)

@@ -127,8 +127,8 @@ package struct StatusWarnings {
         }
         return [
             "Resources cannot be started or stopped because no fence device is configured. To set up fencing, "
-                + "run: \(programName) fencing setup. If the cluster has no shared data, you can instead run: "
-                + "\(programName) configure property stonith-enabled=false"
+                + "run: \(programName) fencing setup. If the cluster has no shared or replicated data and no "
+                + "addresses, you can instead run: \(programName) configure property stonith-enabled=false"
         ] + obstacles(among: status.nodes, activity)
     }
 
