@@ -14,19 +14,29 @@ package struct FencingRisks {
         (self.fencing, self.programName) = (fencing, programName)
     }
 
-    /// The nodes that would not be fenced, because the others are no majority and can only cut them off from storage.
+    /// The nodes that nothing can stop. Without a majority they are not fenced, and with one they are only cut off.
     package func storageAlone(_ settings: ClusterSettings) -> Finding? {
         let all = settings.nodes.map(\.name)
+        func leavesMajority(_ node: String) -> Bool {
+            settings.votes(of: all.filter { $0 != node }, among: all).isMajority
+        }
         let exposed = all.filter { node in
             all.count > 1 && fencing.hasOnlyStorageFencing(node)
-                && !settings.votes(of: all.filter { $0 != node }, among: all).isMajority
+                && !(leavesMajority(node) && fencing.reliesOnWatchdogAlone(node))
         }
         guard !exposed.isEmpty else { return nil }
+        let consequence =
+            exposed.allSatisfy(leavesMajority)
+            ? "they can run twice after a failure" : "a failed node will not be fenced and its resources will stay down"
+        let watchdog =
+            all.count == 2
+            ? "a witness (\(programName) fencing setup witness HOST)"
+            : "watchdogs (\(programName) fencing setup watchdog)"
         return (
             "\(list(exposed, last: "and")) can only be cut off from storage, which leaves addresses and services running, "
-                + "so a failed node will not be fenced and its resources will stay down",
-            "Add a device that switches power (\(programName) fencing setup AGENT) or a witness (\(programName) fencing "
-                + "setup witness HOST). If nothing can do harm without the storage, run: \(acknowledge(.storageFencing))"
+                + "so \(consequence)",
+            "Add a device that switches power (\(programName) fencing setup AGENT) or \(watchdog). If nothing can do "
+                + "harm without the storage, run: \(acknowledge(.storageFencing))"
         )
     }
 

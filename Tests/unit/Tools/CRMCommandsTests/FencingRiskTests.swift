@@ -65,6 +65,14 @@ import XMLTree
         #expect(try !said("status").contains(warning))
     }
 
+    @Test func statusNamesStorageFencingWithAMajorityToo() throws {
+        let trio = Self.pair.replacing(" two_node: 1\n", with: "")
+            .replacing("nodelist {\n", with: "nodelist {\nnode {\n nodeid: 3\n name: n3\n ring0_addr: 10.0.0.3\n}\n")
+        try trio.write(toFile: NodeDirectory(root: root).configuration, atomically: false, encoding: .utf8)
+        try addDevice("scsi")
+        #expect(try said("status").contains("so they can run twice after a failure"))
+    }
+
     @Test func checkPredictsThatAPairWithStorageFencingDoesNotRecover() throws {
         try addDevice("scsi")
         #expect(try said("check survive n1").contains("storage fencing would leave it running"))
