@@ -348,6 +348,17 @@ def test_stateless_services_run_on_all_nodes_and_only_their_addresses_move(pair)
         second.sh(f"kill -KILL $({process})")
         eventually(lambda: answer(pair, place) == first.name, f"the address of {name} to leave the crashed instance")
         assert holders(pair, address) == [first.name] and first.sh(process) == before[pair.hosts.index(first)]
+
+    n1.sh("crm --wait resource cleanup proxy")
+    eventually(lambda: pair.locations("proxy") == ["n1", "n2"], "the proxy to run on both nodes")
+    before = [host.sh("cat /run/haproxy.pid") for host in pair.hosts]
+    n1.sh("crm resource restart proxy")
+    assert not set(before) & {host.sh("cat /run/haproxy.pid") for host in pair.hosts}
+    for host in pair.hosts:
+        host.sh("echo tiemout >>/etc/haproxy/haproxy.cfg")
+    assert "It was left running on" in words(n1, "crm resource restart proxy", status=1)
+    assert "its last instance" in words(n1, "crm resource restart proxy", status=1)
+    assert answer(pair, "10.77.1.52:81") in ("n1", "n2")
     assert pair.fenced() == []
 
 

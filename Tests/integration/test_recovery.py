@@ -49,6 +49,7 @@ def test_upgrade_reload_and_unmanaged_command_leave_the_service_on_its_node(pair
     assert n1.sh("cat /run/reloads; touch /run/typo").split() == ["reloaded"]
     refused = n2.run("crm", "resource", "reload", "app")
     assert refused.returncode != 0 and "cannot reload app on n1" in refused.stderr
+    assert "app.service" in refused.stderr.split("> ", 1)[1] and "resource restart" not in refused.stderr
 
     result = n1.run("crm", "resource", "run-unmanaged", "app", "sh", "-c", "crm_mon -1; systemctl stop app; exit 3")
     assert result.returncode == 3 and "(unmanaged)" in result.stdout

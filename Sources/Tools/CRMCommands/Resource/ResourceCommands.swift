@@ -26,7 +26,11 @@ package let resourceLevel = CommandLevel(
             try setTargetRole("Stopped", $0, $1)
         },
         Command(
-            "restart", "Restart resources", usage: ["RESOURCE …"], words: [.resource],
+            "restart", "Restart resources", usage: ["RESOURCE …"],
+            details: """
+                A clone is restarted on one node at a time, and the first failure leaves the other nodes as they are. A
+                promotable clone is stopped on all nodes first.
+                """, words: [.resource],
             run: restartResources),
         reloadCommand,
         Command("promote", "Promote instances of a clone", usage: ["CLONE …"], words: [.resource]) {
@@ -231,7 +235,14 @@ private func setMaintenance(_ session: Session, _ arguments: Arguments) throws {
 
 private func restartResources(_ session: Session, _ arguments: Arguments) throws {
     try requireWords(arguments, session, "RESOURCE …")
-    try restartResources(arguments.words, session, restoresTargetRole: false)
+    let rolling = try RollingRestart.all(among: arguments.words, session)
+    let others = try arguments.words.flatMap(session.editor.draft().expandTag).filter { id in
+        !rolling.contains { $0.ids.contains(id) }
+    }
+    guard !rolling.isEmpty else { return try restartResources(arguments.words, session, restoresTargetRole: false) }
+    if let obstacle = try unmanaged(arguments.words, for: "restarted", session) { throw obstacle }
+    for restart in rolling { try restart.run() }
+    if !others.isEmpty { try restartResources(others, session, restoresTargetRole: false) }
 }
 
 /// Stops the resources, waits, and starts them again.

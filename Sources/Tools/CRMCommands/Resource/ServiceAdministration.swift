@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Agents
 internal import Applications
 internal import Basics
 internal import CIBReading
@@ -62,10 +63,28 @@ private func reloadService(_ session: Session, _ arguments: Arguments) throws {
         do throws(CommandFailure) {
             try session.connection().perform(.reloadService(resource: resource, node: node))
         } catch {
-            throw CommandFailure(
-                error.code, "cannot reload \(id) on \(node): \(error.message)", advice: error.advice ?? restart)
+            let message = "cannot reload \(id) on \(node): \(error.message)"
+            if error.advice != nil || lacksReload(error.message) {
+                throw CommandFailure(error.code, message, advice: error.advice ?? restart)
+            }
+            let output = (try? session.connection().ask(node, .log(primitives: [baseName(resource)]))) ?? ""
+            session.console.error(message)
+            for line in output.split(separator: "\n").suffix(10) { session.console.hint("> " + line) }
+            // The mistake that has made the reload fail would keep it from starting.
+            session.console.hint(
+                "Do not restart \(id): it may still be serving, and may not start again. Correct the cause, and then run: "
+                    + "\(session.programName) resource reload \(id)")
+            throw ProgramExit(status: error.code.rawValue)
         }
         session.console.print("Reloaded \(id) on \(node)")
+    }
+}
+
+/// Returns whether a reload has failed only because there is no such action. The reasons are those of the executor, of an agent
+/// or init script that exits with status 3, and of systemd.
+private func lacksReload(_ reason: String) -> Bool {
+    ["has no reload action", ResultCode.unimplemented.description, "reload is not applicable"].contains {
+        reason.contains($0)
     }
 }
 
