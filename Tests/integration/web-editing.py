@@ -48,6 +48,7 @@ def create_group():
     page.check_layout("invalid")
     page.enter("id", "shop", Keys.TAB, "10.97.0.50")
     page.enter("virtual-ip:params.cidr_netmask", "24")
+    page.find("dialog [name='data']").send_keys("none")
     page.enter("apache:params.configfile", sys.argv[3], Keys.ENTER)
     page.shows("#preview", "starts", "+ group g-shop shop-vip shop")
     assert "after start shop-vip" in page.find("#preview svg").get_attribute("aria-label") and page.count("#preview .arrow")
@@ -150,7 +151,7 @@ def check_reader():
 
 
 def check_stateless_template():
-    request = {"action": "save", "template": "nginx", "values": {"id": "site", "virtual-ip:params.ip": "10.97.0.70"}}
+    request = {"action": "save", "template": "nginx", "values": {"id": "site", "data": "none", "virtual-ip:params.ip": "10.97.0.70"}}
     added = json.loads(page.request("plan", request)[1])["difference"]["added"]
     assert any("VirtualIP" in line and "10.97.0.70" in line for line in added) and "colocation g-site-with-site-clone inf: g-site site-clone" in added, added
     request["values"]["single-node"] = "true"

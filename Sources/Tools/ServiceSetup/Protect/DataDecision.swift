@@ -5,44 +5,52 @@ internal import ToolSupport
 
 /// The question where an application keeps its data. It has no default, and `--force` does not answer it.
 struct DataDecision {
-    let application: Application
-    /// The directories and volumes that its unit or container declares. They are only a hint.
-    let declared: [String]
-    /// The node on which the application would stay.
-    let home: String
+    private let id: String
+    private let hint: String?
+    private let choices: [(policy: DataPolicy, meaning: String)]
+    /// What precedes an answer on the command line.
+    private let option: String
+    private let storageAdvice: String?
 
-    private var hint: String? {
-        declared.isEmpty
+    private static let unbound: [(policy: DataPolicy, meaning: String)] = [
+        (.stateless, "it writes nothing that it needs later, not even uploads"),
+        (.perNode, "each node keeps its own, such as a queue, leases or a cache"),
+    ]
+
+    /// - Parameters:
+    ///   - declared: The directories and volumes that its unit or container declares. They are only a hint.
+    ///   - home: The node on which the application would stay.
+    init(application: Application, declared: [String], home: String) {
+        (id, option) = (application.id, "--data ")
+        hint =
+            declared.isEmpty
             ? nil
             : "Its \(application.workload.unit == nil ? "container" : "unit") declares \(list(declared, last: "and"))."
-    }
-
-    private var choices: [(policy: DataPolicy, meaning: String)] {
-        let all: [(DataPolicy, String)] = [
-            (.stateless, "it writes nothing that it needs later, not even uploads"),
-            (.perNode, "each node keeps its own, such as a queue, leases or a cache"),
-            (.local, "it stays on \(home) with its data, and does not fail over"),
-            (.shared, "every node mounts the same storage; name it with --data-path"),
-        ]
-        return all.filter { $0.0 != .local || !application.isOnAllNodes }
-    }
-
-    private var storageAdvice: String? {
-        application.isOnAllNodes
+        let local = (policy: DataPolicy.local, meaning: "it stays on \(home) with its data, and does not fail over")
+        choices =
+            Self.unbound + (application.isOnAllNodes ? [] : [local])
+            + [(.shared, "every node mounts the same storage; name it with --data-path")]
+        storageAdvice =
+            application.isOnAllNodes
             ? nil
             : "To fail over with the data, put it on a Filesystem resource, such as one on DRBD, and name that with --needs."
+    }
+
+    /// The question for a template, which can neither keep a service on one node nor wait for a mount.
+    init(service id: String, advice: String) {
+        (self.id, hint, choices, option, storageAdvice) = (id, nil, Self.unbound, "data=", advice)
     }
 
     /// Asks on a terminal, and otherwise throws an error with the options.
     func ask(on console: Console) throws(CommandFailure) -> DataPolicy {
         guard console.isTerminal else {
-            let options = choices.map { "--data \($0.policy.rawValue): \($0.meaning)." }
+            let options = choices.map { "\(option)\($0.policy.rawValue): \($0.meaning)." }
             let lines = [hint, "Nothing was changed. Add one of these:"] + options + [storageAdvice]
             throw CommandFailure(
-                .unsafe, "say where \(application.id) keeps its data, because Lockstep does not copy it to other nodes",
+                .unsafe, "say where \(id) keeps its data, because Lockstep does not copy it to other nodes",
                 advice: lines.compactMap(\.self).joined(separator: "\n       "))
         }
-        let question = "Where does \(application.id) keep its data? Lockstep does not copy it to other nodes."
+        let question = "Where does \(id) keep its data? Lockstep does not copy it to other nodes."
         console.printLines(question + (hint.map { " " + $0 } ?? ""))
         for (policy, meaning) in choices { console.printLines("  \(policy.rawValue): \(meaning)", hanging: 4) }
         if let storageAdvice { console.printLines(storageAdvice) }

@@ -50,7 +50,7 @@ package let scriptLevel = CommandLevel(
             words: scriptWords
         ) { session, arguments in
             if let setup = try databaseSetup(session, arguments) { return try setup.plan().show(on: session.console) }
-            for line in try chosen(arguments).lines(Array(arguments.words.dropFirst())) {
+            for line in try lines(arguments, session) {
                 session.console.printLines(line.joined(separator: " "), hanging: 4)
             }
         },
@@ -59,9 +59,11 @@ package let scriptLevel = CommandLevel(
             details: """
                 Creates the resource, in a group with the resources that it depends on. From then on only the cluster
                 starts the service: its systemd unit is disabled on the cluster nodes, including those that join later.
-                nginx and haproxy run on all nodes, and only their address moves, unless they use a file system or database.
+                nginx and haproxy run on all nodes, and only their address moves, unless they use a file system.
                 If the server listens only on the virtual address, add all-nodes=false.
-                  script run apache id=web virtual-ip:ip=10.0.0.10
+                Data is not copied to other nodes. Unless the service has a file system, say data=none if it has no data, or
+                data=per-node if each node keeps its own. A terminal is asked. For all other cases, use "protect".
+                  script run apache id=web virtual-ip:ip=10.0.0.10 data=none
                   script run postgresql id=db virtual-ip:ip=10.0.0.11
                 """, words: scriptWords, run: runServiceScript),
     ],
@@ -77,6 +79,17 @@ private func chosen(_ arguments: Arguments) throws(CommandFailure) -> ServiceScr
     return try .named(name)
 }
 
+private func lines(_ arguments: Arguments, _ session: Session) throws(CommandFailure) -> [[String]] {
+    let script = try chosen(arguments)
+    return try script.lines(Array(arguments.words.dropFirst())) { (id, isOnAllNodes) throws(CommandFailure) in
+        // To run a server on all nodes at once is to say that each has its own files.
+        guard session.console.isTerminal || !isOnAllNodes else {
+            return session.console.note("\(id) runs on all nodes, each with its own files. Lockstep does not copy them")
+        }
+        _ = try DataDecision(service: id, advice: script.storageAdvice).ask(on: session.console)
+    }
+}
+
 private func databaseSetup(_ session: Session, _ arguments: Arguments) throws -> DatabaseSetup? {
     guard arguments.word(0) == ServiceScript.postgreSQL else { return nil }
     return try DatabaseSetup(try DatabaseRequest(Array(arguments.words.dropFirst())), session)
@@ -87,15 +100,21 @@ private func runServiceScript(_ session: Session, _ arguments: Arguments) throws
         _ = try setup.run()
         return
     }
-    let lines = try chosen(arguments).lines(Array(arguments.words.dropFirst()))
+    let lines = try lines(arguments, session)
     let statements = try lines.map { (line) throws(CommandFailure) in
         let statement = try parseStatement(line)
         try AgentChecks(session).requireAgent(of: statement.element)
+        try ServiceScript.requireSameDevice(statement.element)
         try requireSoftware(of: statement.element, session)
         return statement
     }
     try session.editor.edit(consequences: .show) { draft throws(CommandFailure) in
         for statement in statements { try draft.add(statement) }
+    }
+    for id in statements.filter({ $0.element["type"] == "Filesystem" }).compactMap(\.element.id) {
+        session.console.note(
+            "\(id) stays stopped, so that you can prepare its storage. To mount it, run: \(session.programName) resource start \(id)"
+        )
     }
     let agents = statements.compactMap { AgentReference(of: $0.element) }
     let units = agents.flatMap(\.competingUnits).uniqued

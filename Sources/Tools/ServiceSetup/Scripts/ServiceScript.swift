@@ -1,12 +1,14 @@
 internal import Basics
+internal import CIBReading
 internal import CRMSyntax
 package import ToolSupport
+package import XMLTree
 
 /// A template for the resources of a common service, such as a web server with its IP address. crmsh calls this a
 /// script.
 ///
 /// - Source: the configuration that crmsh 4.4.1 generates for its scripts of the same names. The differences
-///   are the address agent, and that stateless services are cloned.
+///   are the address agent, that stateless services are cloned, and that a service's data must be declared.
 package struct ServiceScript: Sendable {
     /// Another service template that this one depends on. Its resource is placed earlier in the same group, so it
     /// starts first.
@@ -27,14 +29,19 @@ package struct ServiceScript: Sendable {
     package var needs: [ScriptDependency] = []
     /// Example values for the required parameters.
     var example: String
-    /// Whether the service keeps no data, so that it can run on all nodes while only its address moves.
+    /// Whether the service usually keeps no data, so that it can run on all nodes while only its address moves.
     package var isStateless = false
+
+    /// Whether it is a service, which may have data, rather than an address or a file system.
+    package var isService: Bool { !needs.isEmpty }
+    /// The answers about its data that a template can carry out, apart from a file system.
+    package static let dataAnswers = [DataPolicy.stateless, .perNode].map(\.rawValue)
 
     package static let all = [
         ServiceScript(
             name: "apache", summary: "Apache web server with a virtual IP address", agent: "ocf:heartbeat:apache",
             settings: "op start timeout=40 op stop timeout=60 op monitor interval=10 timeout=20", needs: webNeeds,
-            example: "id=web virtual-ip:ip=10.0.0.10"),
+            example: "id=web virtual-ip:ip=10.0.0.10 data=none"),
         ServiceScript(
             name: "nginx", summary: "Nginx web server with a virtual IP address", agent: "ocf:heartbeat:nginx",
             settings: "op start timeout=40 op stop timeout=60 op monitor interval=10 timeout=30", needs: webNeeds,
@@ -44,15 +51,11 @@ package struct ServiceScript: Sendable {
             needs: [ScriptDependency(script: "virtual-ip", ending: "vip")], example: "id=proxy virtual-ip:ip=10.0.0.10",
             isStateless: true),
         ServiceScript(
-            name: "database", summary: "MySQL or MariaDB", agent: "ocf:heartbeat:mysql",
-            settings: "op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s",
-            example: "id=db"),
-        ServiceScript(
             name: "filesystem", summary: "File system mounted by the cluster",
             agent: "ocf:heartbeat:Filesystem",
             settings: "meta target-role=Stopped op start timeout=60s op stop timeout=60s "
                 + "op monitor interval=20s timeout=40s",
-            example: "id=data device=/dev/sdb1 directory=/srv fstype=ext4"),
+            example: "id=data device=/dev/disk/by-uuid/UUID directory=/srv fstype=ext4"),
         ServiceScript(
             name: "virtual-ip", summary: "Virtual IP address", agent: "ocf:lockstep:VirtualIP",
             settings: "op start timeout=20 op stop timeout=20 op monitor interval=10 timeout=20",
@@ -71,21 +74,33 @@ package struct ServiceScript: Sendable {
     ]
 
     private static let webNeeds = [
-        ScriptDependency(script: "filesystem", ending: "fs"), ScriptDependency(script: "database", ending: "db"),
+        ScriptDependency(script: "filesystem", ending: "fs"),
         ScriptDependency(script: "virtual-ip", ending: "vip", isOptional: false),
     ]
 
+    /// crmsh has a script `database`, which moves MySQL or MariaDB without its data.
+    private static let databaseRefusal = CommandFailure.usage(
+        "there is no script for MySQL or MariaDB, because it would start without its data on another node",
+        advice: "Say where the data is, and run for example: crm protect mariadb --needs FILESYSTEM")
+
     package static func named(_ name: String) throws(CommandFailure) -> ServiceScript {
         if let script = all.first(where: { $0.name == name }) { return script }
+        if name == "database" { throw databaseRefusal }
         throw .noSuchObject(
             "script \"\(name)\" does not exist",
             advice: suggestion(for: name, among: names)
-                ?? "Available scripts: \(list(names, last: "and")). For other services, use: crm configure primitive"
+                ?? "Available scripts: \(list(names, last: "and")). For other services, use: crm protect"
         )
     }
 
     /// Returns the configuration statements for arguments such as `id=web` and `virtual-ip:ip=10.0.0.10`.
-    package func lines(_ answers: [String]) throws(CommandFailure) -> [[String]] {
+    ///
+    /// - Parameter askAboutData: Gets the service's ID and whether it runs on all nodes, if the arguments do not say where its
+    ///   data is. It throws unless the nodes need not have the same data.
+    package func lines(_ answers: [String], askAboutData: (String, Bool) throws(CommandFailure) -> Void)
+        throws(CommandFailure) -> [[String]]
+    {
+        var isDataDeclared = false
         var values: [String: [String]] = [:]
         var ids: [String: String] = [:]
         var wantsAllNodes: Bool?
@@ -98,6 +113,7 @@ package struct ServiceScript: Sendable {
             let colon = pair.name.firstIndex(of: ":")
             let script = colon.map { String(pair.name[..<$0]) } ?? name
             let parameter = colon.map { String(pair.name[pair.name.index(after: $0)...]) } ?? pair.name
+            if script == "database" { throw Self.databaseRefusal }
             guard script == name || needs.contains(where: { $0.script == script }) else {
                 throw .usage(
                     "script \(name): unknown prefix \"\(script):\" in \"\(pair.name)\"",
@@ -111,6 +127,13 @@ package struct ServiceScript: Sendable {
             }
             if parameter == "id" {
                 ids[script] = pair.value
+            } else if pair.name == "data", isService {
+                isDataDeclared = Self.dataAnswers.contains(DataPolicy(word: pair.value)?.rawValue ?? "")
+                guard isDataDeclared else {
+                    throw .usage(
+                        "script \(name): data must be \(list(Self.dataAnswers, last: "or")), not \"\(pair.value)\"",
+                        advice: storageAdvice)
+                }
             } else if pair.name == "all-nodes" {
                 wantsAllNodes = Bool(flagText: pair.value)
                 if wantsAllNodes == nil {
@@ -133,11 +156,32 @@ package struct ServiceScript: Sendable {
             lines.append(try Self.named(need.script).line(member, values[need.script] ?? []))
         }
         guard wantsAllNodes != true || !hasData && needs.contains(where: { $0.script == "virtual-ip" }) else {
-            throw .usage("script \(name): all-nodes is only for a service without a file system or database")
+            throw .usage("script \(name): all-nodes is only for a service without a file system")
         }
         let isOnAllNodes = wantsAllNodes ?? (isStateless && !hasData && !members.isEmpty)
+        if isService, !hasData, !isDataDeclared { try askAboutData(id, isOnAllNodes) }
         return lines + [line(id, values[name] ?? [])]
             + Self.arrangement(of: id, needing: members, onAllNodes: isOnAllNodes)
+    }
+
+    /// Says how to set the service up if the nodes must have the same data.
+    package var storageAdvice: String {
+        (needs.contains { $0.script == "filesystem" }
+            ? "To fail over with the data, add a file system; see: crm script show \(name). " : "")
+            + "To keep it on one node, or for storage that all nodes mount, protect its unit instead; see: crm help protect"
+    }
+
+    /// Refuses a file system on a device that the kernel has numbered. Another node may have a disk of its own under that name.
+    package static func requireSameDevice(_ resource: XMLElement) throws(CommandFailure) {
+        guard resource["type"] == "Filesystem",
+            let device = resource.values(in: "instance_attributes").first(where: { $0.name == "device" })?.value,
+            ["/dev/sd", "/dev/vd", "/dev/xvd", "/dev/hd", "/dev/nvme", "/dev/mmcblk", "/dev/dm-"].contains(
+                where: device.hasPrefix),
+            !device.dropFirst("/dev/".count).contains("/")
+        else { return }
+        throw CommandFailure(
+            .unsafe, "\(device) may be a different disk on each node, with other data",
+            advice: "Name the file system as /dev/disk/by-uuid/UUID. To see its UUID, run: blkid \(device)")
     }
 
     /// Returns the statements that tie a service to the resources that it needs. `g-ID` is what moves in either case.

@@ -2,6 +2,7 @@ internal import Basics
 internal import CRMSyntax
 internal import CommandSession
 internal import ServiceSetup
+internal import ToolSupport
 internal import XMLTree
 
 /// The form for a template of `crm script`, which creates a service in a group with the resources that it needs.
@@ -19,8 +20,13 @@ struct TemplateForm: ConfigurationForm {
 
     private static let singleNode = FormField(
         name: "single-node", label: "Run on one node only", format: .option(.flag),
-        help: "Otherwise, a server without a file system or database runs on all nodes, and only its address moves.",
+        help: "Otherwise, a server without a file system runs on all nodes, and only its address moves.",
         isCheckbox: true)
+
+    private static let data = FormField(
+        name: "data", label: "Data", format: .option(.choice(ServiceScript.dataAnswers)),
+        help: "Data is not copied. none: it has none, not even uploads. per-node: each node keeps its own. "
+            + "Otherwise, create a file system too, or use “Protect an application”.")
 
     private let script: ServiceScript
     private let session: Session
@@ -61,8 +67,9 @@ struct TemplateForm: ConfigurationForm {
         let (required, optional) = (parts.filter { $0.toggle == nil }, parts.filter { $0.toggle != nil })
         let toggles = FormSection(title: "Also create", fields: optional.compactMap(\.toggle))
         let first = FormSection(fields: [.id] + (script.isStateless ? [Self.singleNode] : []))
+        let data = FormSection(fields: script.isService ? [Self.data] : [])
         return Array(
-            [[first], required.flatMap(\.sections), [toggles], optional.flatMap(\.sections)]
+            [[first], required.flatMap(\.sections), [data, toggles], optional.flatMap(\.sections)]
                 .joined())
     }
 
@@ -71,15 +78,20 @@ struct TemplateForm: ConfigurationForm {
         let included = parts.filter { part in part.toggle.map { values[$0.name] == "true" } ?? true }
         let ids = included.compactMap(\.dependency).map { "\($0.script):id=\(id)-\($0.ending)" }
         let placement = values[Self.singleNode.name] == "true" ? ["all-nodes=false"] : []
-        try attributingFailure(to: "id") {
-            for (index, line) in try script.lines(["id=\(id)"] + ids + placement).enumerated() {
-                var statement = try parseStatement(line)
-                if index < included.count {
-                    statement.element.children.insert(XMLElement("instance_attributes"), at: 0)
-                    included[index].sections.store(values, in: &statement.element)
-                }
-                try draft.addNewResource(statement, session)
+        let data = values[Self.data.name].flatMap { $0.isEmpty ? nil : ["data=" + $0] } ?? []
+        var isDataOpen = false
+        let lines = try script.lines(["id=\(id)"] + ids + placement + data) { _, _ in isDataOpen = true }
+        if isDataOpen { throw InvalidFields(reasons: [Self.data.name: "Say where its data is."]) }
+        for (index, line) in lines.enumerated() {
+            var statement = try parseStatement(line)
+            if index < included.count {
+                statement.element.children.insert(XMLElement("instance_attributes"), at: 0)
+                included[index].sections.store(values, in: &statement.element)
             }
+            do { try ServiceScript.requireSameDevice(statement.element) } catch {
+                throw InvalidFields(reasons: ["filesystem:params.device": "\(error.message). \(error.advice ?? "")"])
+            }
+            try attributingFailure(to: "id") { try draft.addNewResource(statement, session) }
         }
     }
 }

@@ -1,14 +1,19 @@
 import Basics
+import CRMSyntax
 import Testing
 import ToolSupport
 
 @testable import ServiceSetup
 
+extension ServiceScript {
+    fileprivate func lines(_ answers: [String]) throws -> [[String]] { try lines(answers) { _, _ in } }
+}
+
 /// The expected results come from `crm script verify` in crmsh 4.4.1, apart from the address agent and the clones.
 @Suite struct ClusterScriptTests {
     @Test func apacheScriptCreatesGroupWithVirtualIPAndWebServer() throws {
         let cluster = try TestCluster()
-        let outcome = try run("script run apache id=web virtual-ip:ip=10.0.0.10", on: cluster)
+        let outcome = try run("script run apache id=web virtual-ip:ip=10.0.0.10 data=none", on: cluster)
         #expect(outcome.status == 0, "\(outcome.errors)")
         #expect(
             try run("configure show web web-vip g-web", on: cluster).output.replacing(" \\\n\t", with: " ") == """
@@ -23,7 +28,7 @@ import ToolSupport
 
     @Test func apacheScriptRequiresForceWhenApacheIsNotInstalled() throws {
         let cluster = try TestCluster()
-        let line = "script run apache id=web state=absent virtual-ip:ip=10.0.0.10"
+        let line = "script run apache id=web state=absent data=none virtual-ip:ip=10.0.0.10"
         #expect(try run(line, on: cluster).errors.contains("web cannot run on this node: no such program"))
         #expect(cluster.changes.isEmpty)
         #expect(try run("--force " + line, on: cluster).status == 0)
@@ -48,6 +53,13 @@ import ToolSupport
                 "primitive", "primitive", "clone", "group", "colocation", "order",
             ])
         #expect(try script.lines(answers + ["all-nodes=false"]).last == ["group", "g-web", "web-vip", "web"])
+    }
+
+    @Test(arguments: [("/dev/sdb1", false), ("/dev/nvme0n1", false), ("/dev/drbd0", true), ("/dev/vdata/mail", true)])
+    func fileSystemMustBeTheSameOnAllNodes(device: String, isAccepted: Bool) throws {
+        let element = try parseStatement(try ServiceScript.named("filesystem").line("data", ["device=" + device]))
+            .element
+        #expect(((try? ServiceScript.requireSameDevice(element)) != nil) == isAccepted)
     }
 
     @Test func parameterOfIPaddr2SelectsThatAgent() throws {
@@ -75,9 +87,14 @@ import ToolSupport
         for (line, words) in [
             ("script run", "no script specified"), ("script run apahce id=w", "Did you mean \"apache\"?"),
             ("script run apache", "For example: id=web virtual-ip:ip=10.0.0.10"),
-            ("script run apache id=web", "\"ip\" is required"),
+            ("script run apache id=web data=none", "\"ip\" is required"),
             ("script run apache id=web vip:ip=1", "unknown prefix \"vip:\""),
             ("script run apache id=web install=true", "does not install packages"),
+            ("script run database id=db", "crm protect mariadb"),
+            ("script run apache id=web virtual-ip:ip=10.0.0.10 database:id=db", "crm protect mariadb"),
+            ("--force script run apache id=web virtual-ip:ip=10.0.0.10", "say where web keeps its data"),
+            ("script run nginx id=web virtual-ip:ip=10.0.0.10 all-nodes=false", "data=per-node"),
+            ("script run apache id=web virtual-ip:ip=10.0.0.10 data=local", "crm help protect"),
         ] {
             let outcome = try run(line, on: cluster)
             #expect(outcome.status != 0 && outcome.errors.contains(words), "\(line): \(outcome.errors)")

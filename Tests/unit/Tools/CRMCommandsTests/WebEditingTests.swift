@@ -64,9 +64,10 @@ import XMLTree
         ("'template':'virtual-ip'", "'id':'a'", "virtual-ip:params.ip"),
         ("'template':'virtual-ip'", "'id':'web','virtual-ip:params.ip':'::1'", "id"),
         (
-            "'template':'apache'", "'id':'a','virtual-ip:params.ip':'::1','database:meta.priority':'1'",
-            "database:meta.priority"
+            "'template':'apache'", "'id':'a','virtual-ip:params.ip':'::1','filesystem:meta.priority':'1'",
+            "filesystem:meta.priority"
         ),
+        ("'template':'apache'", "'id':'a','virtual-ip:params.ip':'::1'", "data"),
         ("'agent':'ocf:pacemaker:Dummy'", "'id':'a','group':'web'", "group"),
         ("'object':'bmc'", #"'params.username':'a\naction=off'"#, "params.username"),
         ("'object':'web'", "'op.monitor.interval':'often'", "op.monitor.interval"),
@@ -108,8 +109,8 @@ import XMLTree
             ("'kind':'advanced'", "'definition':'location l a rule 5: defined x'", "location l a rule 5: defined x"),
             ("'object':'l'", "'definition':'location l a 6: n1'", "location l a 6: n1"),
             (
-                "'template':'apache'", "'id':'s','virtual-ip:params.ip':'::1','database':'true'",
-                "group g-s s-db s-vip s"
+                "'template':'apache'", "'id':'s','virtual-ip:params.ip':'::1','data':'none'",
+                "group g-s s-vip s"
             ),
         ] {
             #expect(try apply(save(form, values)).last == line)
