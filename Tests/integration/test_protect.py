@@ -65,6 +65,12 @@ def test_data_must_be_declared_and_a_chosen_risk_leaves_the_status_calm(pair):
     n1.sh("crm --wait node standby n2")
     assert active_on(pair, "notes") == [] and active_on(pair, "ledger", "quiet") == ["n1"] * 2
 
+    n2.sh("systemctl stop lockstepd; rm -r /var/lib/lockstep/*; systemctl start lockstepd")
+    wait_for_status(n1, "notes stays stopped, because n2 has been replaced")
+    n1.sh("crm --wait node online n2")
+    assert active_on(pair, "notes") == []
+    assert "It is running on n2" in words(n1, "crm protect notes --restored-on n2")
+
 
 def test_adoption_keeps_its_promise_whatever_decides_the_placement(pair):
     n1, _ = pair.hosts
@@ -191,6 +197,12 @@ def test_application_never_starts_on_the_directory_below_its_mount(pair):
     n1, n2 = pair.hosts
     add_service(pair, "queue")
     add_storage(pair, "disk", "/var/lib/queue")
+    n1.sh("mkdir -p /var/lib/queue/mnesia/queue@n1")
+    assert "queue@n1 is named after a host" in words(n1, "crm --force protect queue --needs disk", status=1)
+    n1.sh("crm protect queue --needs disk --ignore-host-name --dry-run; rm -r /var/lib/queue/mnesia")
+    assert "stays on n1" in words(n1, "crm protect --command 'touch /var/lib/queue/$(hostname).db; sleep 7005' --name shy --needs disk", status=107)
+    assert "shy: running on n1; stays on n1 with its data" in words(n1, "crm status")
+    n1.sh("crm --force unprotect shy; rm /var/lib/queue/n1.db")
     n1.sh("crm protect queue --needs disk")
     first = process(n1, "queue")
     n1.sh("crm --wait maintenance on queue; crm node standby n1; crm_resource --wait")
@@ -238,7 +250,18 @@ def test_files_that_a_copy_would_spoil(pair):
     n2.sh("mkdir -m 750 /etc/private; setfacl -dm u:nobody:r /etc/private")
     assert "would inherit the ACL" in words(n1, "! crm --force resource sync app")
     n2.sh("setfacl -k /etc/private")
-    n1.sh("crm --force resource sync app")
+    n1.sh("crm --force resource sync app; chmod 644 /etc/private/store; echo swordfish >/etc/private/store")
+    output = words(n1, "crm --force resource sync app")
+    assert "swordfish" not in output and "-token" not in output and n2.sh("cat /etc/private/store") == "swordfish\n"
+
+    # Neither another application nor the limit hides a difference.
+    add_service(pair, "base")
+    n1.sh("crm protect base --data none; mkdir /var/local/site; cd /var/local/site; seq 1000 2100 | xargs touch")
+    assert "/var/local/site" in words(n1, "crm --force protect app --needs base --file /var/local/site")
+    output = words(n1, "crm check survive", status=1)
+    assert "/var/local/site, " in output and "only the first 1,000" in output
+    n2.sh("mkdir /var/local/site; cd /var/local/site; seq 1000 2100 | xargs touch; echo other >2100")
+    assert "only the first 1,000" in words(n1, "crm --force resource sync app", status=1)
 
 
 def test_unit_that_is_run_unmanaged_is_not_started_through_another(pair):

@@ -38,7 +38,9 @@ extension ResourceManagerNode {
             case .adopted(let version):
                 membership.joining.cibWasReplaced()
                 alerts.cibWasReplaced()
+                let former = configuration.running.plain.configuration
                 loadConfiguration()
+                change(MissingData.holds(after: former, operations.inventory, in: cluster))
                 alerts.outages.cibChanged(nil, in: cluster)
                 publish(.configurationAdopted(version: version.description))
             case .synchronized:

@@ -52,11 +52,22 @@ package struct FileDifference: Equatable {
     }
 }
 
+/// Returns a warning for each resource whose files differ between the nodes, or are not all compared.
+package func fileWarnings(_ findings: [String: [NodeFinding]], programName: String) -> [String] {
+    let omissions = findings.sorted { $0.key < $1.key }.flatMap(\.value).filter { $0.kind == .notCompared }
+    return FileDifference.all(in: findings).map { $0.warning(programName: programName) }
+        + Dictionary(grouping: omissions, by: \.subject).sorted { $0.key < $1.key }.map { id, all in
+            "Not all files of \(id) are compared between the nodes, because \(all[0].detail). Name fewer in its "
+                + "required-files (--file), and keep the others the same with a tool such as rsync."
+        }
+}
+
 /// Returns a warning for each thing that would keep an application from working, or from running only once.
 package func applicationRisks(_ catalog: ApplicationCatalog, _ activity: NodeStatus, programName: String) -> [String] {
     let edits = catalog.applications.flatMap { application -> [String] in
         let (id, command) = (application.id, "\(programName) protect \(application.id)")
-        var lines = catalog.lateAddresses(of: application).map {
+        var lines = application.dataWarnings(catalog, activity, programName: programName)
+        lines += catalog.lateAddresses(of: application).map {
             "\(id) starts before its address \($0), so it cannot bind to it. To correct that, run: \(command)"
         }
         if application.dataPolicy == .local, application.home == nil {
@@ -76,7 +87,8 @@ package func applicationRisks(_ catalog: ApplicationCatalog, _ activity: NodeSta
         }
         return lines
     }
-    return edits + activity.findings(.obstacle).map { "\($1) is at risk on \($0), because \($2)" }
+    return edits + catalog.databasesWithoutStorage(programName: programName)
+        + activity.findings(.obstacle).map { "\($1) is at risk on \($0), because \($2)" }
 }
 
 /// Returns the status warnings about delayed recoveries, applications at risk, dead links, nodes that are not ready,
@@ -106,7 +118,7 @@ package func applicationWarnings(_ catalog: ApplicationCatalog, _ activity: Node
         "\(node) does not run validate-all for \(list(Array(resources.prefix(5)), last: "or")), because \(reason). "
             + "Enable that, or remove readiness-check=true."
     }
-    lines += FileDifference.all(in: activity.findings).prefix(5).map { $0.warning(programName: programName) }
+    lines += fileWarnings(activity.findings, programName: programName).prefix(5)
     lines += activity.findings(.leftRunning).prefix(5).map { node, id, processes in
         "The last stop of \(id) on \(node) left \(processes) running. To have future stops end such processes, run: "
             + "\(programName) resource meta \(id) set leftover-processes terminate. If they should stay, set it to keep."

@@ -17,6 +17,7 @@ package let resourceSyncCommand = Command(
         Compares the resource's required-files on this node with those on the other nodes, shows the differences, and
         asks before it copies. Without a terminal, it copies only with --force. Contents, owners and modes are copied.
         Nothing is deleted, and each node keeps the files that were replaced in /var/lib/lockstep/replaced-files.
+        The content of a file is shown only if all users may read it. The exit status is 1 if a file could not be compared.
         """,
     options: [
         CommandOption("from", value: "NODE", "Copy from NODE instead of this node"),
@@ -38,35 +39,58 @@ package let resourceSyncCommand = Command(
         )
     }
     let source = arguments.value("from").map { NodeName($0).spelling(among: activity.members) } ?? activity.node
-    for node in reader.nodes.compactMap({ $0["type"] == "remote" ? nil : $0["uname"] })
-    where !activity.members.contains(node) {
-        session.console.warning("\(node) is offline, so its files are not compared")
+    let offline = reader.nodes.compactMap { $0["type"] == "remote" ? nil : $0["uname"] }.filter {
+        !activity.members.contains($0)
     }
-    let sync = try FileSync(
-        owners.flatMap(reader.requiredFiles).uniqued, from: source, to: activity.members.filter { $0 != source },
-        session)
+    for node in offline { session.console.warning("\(node) is offline, so its files are not compared") }
+    // A copy would land in the directory below the mount point.
+    let catalog = ApplicationCatalog(reader)
+    let storage = catalog.directories(of: catalog.primitives.filter { $0.element["type"] == "Filesystem" })
+    var paths = owners.flatMap(reader.requiredFiles).uniqued
+    for path in paths where storage.contains(where: { isPath(path, within: $0) }) {
+        session.console.note("\(path) is on a file system of the cluster, so there is only one copy")
+        paths.removeAll { $0 == path }
+    }
+    let sync = try FileSync(paths, from: source, to: activity.members.filter { $0 != source }, session)
     try sync.showDifferences()
-    guard sync.hasCopies else { return session.console.note("there is nothing to copy from \(source)") }
-    if arguments.has("dry-run") { throw ProgramExit(status: ExitCode.failure.rawValue) }
-    guard
-        session.options.forces
-            || session.console.isTerminal && session.console.confirms("Copy these files from \(source)?")
-    else {
-        throw CommandFailure(
-            .failure, "nothing was copied",
-            advice:
-                "To copy without being asked, run: \(session.programName) --force resource sync \(id) --from \(source)")
+    let command = "resource sync \(id) --from"
+    if !sync.hasCopies, let node = sync.nodesWithExtras.first {
+        session.console.note(
+            "\(source) has nothing that the others lack. Delete the additional files on \(node), or to copy them, run: "
+                + "\(session.programName) \(command) \(node)")
+    } else if !sync.hasCopies, sync.omissions.isEmpty {
+        session.console.note(
+            "there is nothing to copy from \(source)\(offline.isEmpty ? "" : " to the nodes that are online")")
     }
-    try sync.copy()
-    // The status would otherwise name the files until the next regular check.
-    _ = readinessFindings(of: activity.members, session)
-    // Which kind of restart a database needs depends on the setting.
-    let isDatabase = owners.contains { AgentReference(of: $0.element) == .postgreSQL }
-    session.console.hint(
-        "A running service may not have noticed. "
-            + (isDatabase
-                ? "Reload it. To see if it needs a restart too, then run: \(session.programName) postgresql status"
-                : "Reload it or, to restart it, run: \(session.programName) resource restart \(id)"))
+    if sync.hasCopies, !arguments.has("dry-run") {
+        guard
+            session.options.forces
+                || session.console.isTerminal && session.console.confirms("Copy these files from \(source)?")
+        else {
+            throw CommandFailure(
+                .failure, "nothing was copied",
+                advice: "To copy without being asked, run: \(session.programName) --force \(command) \(source)")
+        }
+        try sync.copy()
+        // The status would otherwise name the files until the next regular check.
+        _ = readinessFindings(of: activity.members, session)
+        // A reload survives a mistake in the files, and a restart does not. Which kind of restart a database needs depends on
+        // the setting.
+        let isDatabase = owners.contains { AgentReference(of: $0.element) == .postgreSQL }
+        session.console.hint(
+            "A running service may not have noticed. "
+                + (isDatabase
+                    ? "Reload it. To see if it needs a restart too, then run: \(session.programName) postgresql status"
+                    : "To reload it, run: \(session.programName) resource reload \(owners[0].id)"))
+    }
+    guard sync.omissions.isEmpty else {
+        throw CommandFailure(
+            .failure, "not all files of \(id) were compared, so the nodes may still differ",
+            advice: "Name fewer in its required-files (--file), and copy the others with a tool such as rsync.")
+    }
+    if arguments.has("dry-run"), sync.hasCopies || !sync.nodesWithExtras.isEmpty || !offline.isEmpty {
+        throw ProgramExit(status: ExitCode.failure.rawValue)
+    }
 }
 
 /// The differences between some files on one node and on others.
@@ -83,6 +107,8 @@ package struct FileSync {
     private let session: Session
     private var copies: [Copy] = []
     private var extras: [(node: String, path: String)] = []
+    /// Why some files were not compared, or not fully.
+    private(set) var omissions: [String] = []
 
     /// Compares the files at and below `paths`.
     package init(_ paths: [String], from source: String, to nodes: [String], _ session: Session) throws(CommandFailure)
@@ -90,20 +116,37 @@ package struct FileSync {
         (self.paths, self.source, self.session) = (paths, source, session)
         func files(on node: String) throws(CommandFailure) -> [RequiredFile] {
             let answer = try session.connection().ask(node, .listFiles(paths))
-            return (try? JSON(parsing: answer.utf8))?.array?.compactMap(RequiredFile.init) ?? []
+            guard let entries = (try? JSON(parsing: answer.utf8))?.array,
+                case let files = entries.compactMap(RequiredFile.init),
+                files.count == entries.count
+            else { throw CommandFailure(.protocolError, "\(node) sent an invalid list of files") }
+            return files
         }
         let wanted = try files(on: source)
-        if let missing = paths.first(where: { path in !wanted.contains { $0.path == path } }) {
+        let isWhole = wanted.last?.isLastBeforeLimit != true
+        if isWhole, let missing = paths.first(where: { path in !wanted.contains { $0.path == path } }) {
             throw CommandFailure(
-                .noInput, "\(missing) does not exist on \(source), or comes after the first 1,000 files")
+                .noInput, "\(missing) does not exist on \(source)",
+                advice: "To copy from another node, add --from NODE.")
         }
         let known = Set(wanted.map(\.path))
+        omissions = wanted.compactMap(\.omission)
         for node in nodes {
-            let present = Dictionary(try files(on: node).map { ($0.path, $0) }) { $1 }
-            copies += wanted.filter { $0 != present[$0.path] }.map { Copy(node: node, file: $0, old: present[$0.path]) }
-            extras += present.keys.filter { !known.contains($0) }.sorted().map { (node, $0) }
+            let listed = try files(on: node)
+            let present = Dictionary(listed.map { ($0.path, $0) }) { $1 }
+            // Both lists have the same order. What one has after the other's limit is not missing, but unknown.
+            let end =
+                listed.last?.isLastBeforeLimit == true ? wanted.lastIndex { present[$0.path] != nil } ?? -1 : .max - 1
+            copies += wanted.prefix(end + 1).filter { $0 != present[$0.path] }.map {
+                Copy(node: node, file: $0, old: present[$0.path])
+            }
+            let ownEnd = isWhole ? listed.count : listed.lastIndex { known.contains($0.path) } ?? 0
+            extras += listed.prefix(ownEnd).map(\.path).filter { !known.contains($0) }.map { (node, $0) }
+            omissions = (omissions + listed.compactMap(\.omission)).uniqued
         }
     }
+
+    var nodesWithExtras: [String] { extras.map(\.node).uniqued }
 
     package var hasCopies: Bool { !copies.isEmpty }
 
@@ -127,7 +170,12 @@ package struct FileSync {
                 console.print("  \(old.permissions) would become \(file.permissions)")
             }
             guard old.content != file.content else { continue }
-            for line in old.kind == .file && file.kind == .file ? try difference(in: file.path, on: node) : [] {
+            guard old.kind == .file, file.kind == .file else { continue }
+            guard old.isPublic, file.isPublic else {
+                console.print("  its content is not shown, because not all users may read it")
+                continue
+            }
+            for line in try difference(from: old, on: node, to: file) {
                 console.print(
                     console.styled(printable(line), line.hasPrefix("+") ? [.green] : line.hasPrefix("-") ? [.red] : []))
             }
@@ -135,12 +183,16 @@ package struct FileSync {
         for (node, path) in extras {
             console.warning("\(printable(path)) exists on \(node) but not on \(source), and is not deleted")
         }
+        for omission in omissions { console.warning("not all files are compared, because \(printable(omission))") }
     }
 
-    private func difference(in path: String, on node: String) throws(CommandFailure) -> [String] {
-        guard let old = try? content(of: path, on: node), let new = try? content(of: path, on: source) else {
-            return []
-        }
+    private func difference(from present: RequiredFile, on node: String, to file: RequiredFile) throws(CommandFailure)
+        -> [String]
+    {
+        // A file that has been replaced since it was listed may be private now.
+        guard let old = try? content(of: file.path, on: node), let new = try? content(of: file.path, on: source),
+            md5Digest(of: old) == present.content, md5Digest(of: new) == file.content
+        else { return [] }
         let directory = try TemporaryDirectory(environment: session.environment)
         defer { directory.remove() }
         try writeFile(directory.path + "/old", old, mode: 0o600)

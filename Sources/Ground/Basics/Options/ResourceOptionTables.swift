@@ -67,6 +67,9 @@ extension OptionTable {
             "data-policy", .choice(["none", "per-node", "disposable", "local", "shared", "file-system"]),
             for: "What crm protect was told about an application's data. With any value, it prefers its last node"),
         .init(
+            "ignore-host-name", .flag, "false",
+            for: "Whether an application may move although some of its data is named after a node"),
+        .init(
             "required-mounts", .text,
             for: "Mount points, separated by spaces, without which the resource does not start"),
         .init(

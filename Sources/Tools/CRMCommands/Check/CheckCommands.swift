@@ -130,8 +130,8 @@ private func showSurvival(_ session: Session, _ arguments: Arguments) throws {
         if arguments.words.isEmpty { isSafe = false }
     }
     for warning in domainWarnings(losses, present.status) { session.console.warning(warning) }
-    for difference in FileDifference.all(in: activity?.findings ?? [:]) {
-        session.console.warning(difference.warning(programName: session.programName))
+    for warning in fileWarnings(activity?.findings ?? [:], programName: session.programName) {
+        session.console.warning(warning)
     }
     var sentences = catalog.applications.compactMap(\.dataConsequence)
     for phrase in failovers.filter({ $0.result.state != .failed }).map(\.result.phrase).uniqued {

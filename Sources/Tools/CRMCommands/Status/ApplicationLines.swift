@@ -52,7 +52,9 @@ struct ApplicationLines {
                 } else { "running" + place + (addresses.isEmpty ? "" : " with \(list(addresses, last: "and"))") }
             let failover =
                 catalog.failover(of: application, activity)?.phrase
-                ?? application.home.map { "stays on \($0) with its data" }
+                ?? application.home.map {
+                    application.awaitsData ? "waits for its data on \($0)" : "stays on \($0) with its data"
+                }
             lines.append("\(id): \(state)" + (failover.map { "; \($0)" } ?? ""))
             if isNormal { described.formUnion(own) }
         }

@@ -37,6 +37,7 @@ package enum OperationalState {
     static func isObject(_ element: XMLElement) -> Bool {
         let prefixes = ["cli-prefer-", "cli-ban-", "cli-standby-", "drbd-fence-by-handler-"]
         return (prefixes + [upgradePrefix, ReplicationRecord.prefix]).contains(where: (element.id ?? "").hasPrefix)
+            || DataHome.isHold(element)
     }
 
     /// The sections that can contain such objects.

@@ -36,7 +36,23 @@ package struct ClusterOwnedSettings {
         }
         Self.preserveValues(in: &draft, named: names.contains)
         ProtectedRecords(draft.base.configuration).restore(in: &draft.configuration)
+        Self.preserveHolds(in: &draft)
         return messages
+    }
+
+    /// A saved configuration cannot know whether a node has its data now.
+    static func preserveHolds(in draft: inout ConfigurationDraft) {
+        let (old, new) = (DataHome.all(in: draft.base.configuration), DataHome.all(in: draft.configuration))
+        for home in new {
+            // Without an earlier state, as in a cluster that is being rebuilt, the saved one is all that is known.
+            guard let former = old.first(where: { $0.id == home.id && $0.node == home.node }),
+                (former.hold == nil) != (home.hold == nil)
+            else { continue }
+            draft.configuration.withChild("constraints") { constraints in
+                constraints.removeChildren { $0 == home.hold }
+                if former.hold != nil { constraints.children.append(home.newHold) }
+            }
+        }
     }
 
     /// Reverts a draft's changes to the values with which agents record which replica is up to date, because old

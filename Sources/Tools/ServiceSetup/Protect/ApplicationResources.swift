@@ -23,6 +23,7 @@ extension ConfigurationDraft {
                 "required-files": text(application.files),
                 DataPolicy.attribute: (application.dataPolicy ?? .stateless).rawValue,
                 "required-mounts": text(application.mounts),
+                "ignore-host-name": application.ignoresHostName ? "true" : nil,
             ], in: "meta_attributes", of: id)
         if let old, old.interval != application.interval {
             try writeInterval(of: application, isNew: old.interval == nil)
@@ -87,17 +88,22 @@ extension ConfigurationDraft {
 
     private mutating func writeHome(of application: Application, replacing old: String?) throws(CommandFailure) {
         let (id, top) = (application.id, outermost(application.id))
-        let own = (configuration.child("constraints")?.children ?? []).filter {
-            $0.id == id + Application.homeEnding
-                || $0.id?.hasSuffix(Application.homeEnding) == true && [id, top].contains($0["rsc"])
+        let constraints = configuration.child("constraints")?.children ?? []
+        let holds = constraints.filter { DataHome.isHold($0) && [id, top].contains($0["rsc"]) }
+        let own = constraints.filter {
+            $0.id == id + DataHome.ending || $0.id?.hasSuffix(DataHome.ending) == true && [id, top].contains($0["rsc"])
         }
+        if !application.awaitsData, !holds.isEmpty { removeConstraints(where: holds.contains) }
         // A new group takes over its members' constraints, but this one must hold if the application leaves the group.
         guard application.home != old || own.contains(where: { $0["rsc"] != id }) else { return }
         for name in own.compactMap(\.id) { _ = try delete(name) }
         // A ban from its only node would keep it down.
         try set(["migration-threshold": application.home.map { _ in "INFINITY" }], in: "meta_attributes", of: id)
         guard let home = application.home else { return }
-        try add("location", id + Application.homeEnding, id, "rule", "-inf:", "#uname", "ne", home)
+        try add("location", id + DataHome.ending, id, "rule", "-inf:", "#uname", "ne", home)
+        guard application.awaitsData else { return }
+        removeConstraints(where: holds.contains)
+        try add("location", id + DataHome.holdEnding, id, "-inf:", home)
     }
 
     // MARK: - Addresses

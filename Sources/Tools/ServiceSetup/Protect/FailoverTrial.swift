@@ -108,6 +108,7 @@ struct FailoverTrial {
             do {
                 let outage = try move(to: node, watchedFrom: source, since: earlier)
                 if let problem = try client.problem(from: source, with: addresses) { throw Failure(cause: problem) }
+                try requireSameData(on: node)
                 let measurement = try StartMeasurement(of: id, session)
                 let start =
                     application.isOnAllNodes
@@ -124,6 +125,16 @@ struct FailoverTrial {
         let verb = client.requests.isEmpty ? "started" : "answered"
         session.console.printLines(
             "\(id) has \(verb) on \(list(nodes.sorted(), last: "and")), and is on \(origin) again.")
+    }
+
+    /// An application that has begun again under this host's name answers as well as one that has found its data.
+    private func requireSameData(on node: String) throws {
+        guard application.needsFixedNames else { return }
+        let findings = readinessFindings(of: [node], session)[node] ?? []
+        guard let path = findings.first(where: { $0.kind == .hostNamedData && $0.subject == id })?.detail else {
+            return
+        }
+        throw Failure(cause: application.hostNameProblem(path).cause)
     }
 
     /// Returns the longest time between two signs of life.

@@ -66,12 +66,18 @@ struct NodeSurvey {
         var problems = found.map(\.detail).uniqued.map { problem in
             "\(list(found.filter { $0.detail == problem }.map(\.node).uniqued, last: "and")): \(problem)"
         }
+        if let path = all(.hostNamedData).first {
+            let (cause, remedy) = application.hostNameProblem(path)
+            problems.append("\(cause). \(remedy). To keep it on one node, add --data local")
+        }
         if !application.isOnAllNodes, running.count > 1 {
             let command =
                 "\(application.workload.unit == nil ? "podman" : "systemctl") stop \(application.workload.containerName ?? application.workload.identity.value)"
             problems.append(
-                "\(id) is running on \(list(running, last: "and")). If each node can work on its own, add --all-nodes. "
-                    + "Otherwise, on all nodes but one, run: \(command)")
+                "\(id) is running on \(list(running, last: "and")). On all nodes but the one with its data, run: \(command)"
+                    + ([nil, .stateless, .perNode].contains(policy)
+                        ? "\nOnly if the nodes need not have the same data, as for a proxy, add --all-nodes instead"
+                        : ""))
         }
         let mounts = inspection.nodes(.mountPoint, id).map { node in
             (

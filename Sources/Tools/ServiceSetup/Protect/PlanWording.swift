@@ -56,7 +56,12 @@ struct PlanWording {
             if existing?.dataPolicy == nil { steps.append("Let only the cluster start \(unit).") }
             if !enabled.isEmpty { steps.append("Disable \(unit) at boot on \(list(enabled, last: "and")).") }
         }
-        if existing?.dataPolicy != application.dataPolicy || existing?.mounts != application.mounts {
+        if application.ignoresHostName, existing?.ignoresHostName != true {
+            steps.append("Let \(id) move even if some of its data is named after a host.")
+        }
+        if existing?.dataPolicy != application.dataPolicy || existing?.mounts != application.mounts
+            || existing?.home != application.home
+        {
             steps.append(application.dataConsequence ?? "\(id) has no data, so none moves with it.")
         }
         return steps
@@ -100,7 +105,7 @@ struct PlanWording {
     }
 
     func warnings(programName: String) -> [String] {
-        var lines = FileDifference.all(in: survey.inspection.findings).map { $0.warning(programName: programName) }
+        var lines = fileWarnings(survey.inspection.findings, programName: programName)
         lines += (existing?.workload.volumes ?? []).filter { !application.workload.volumes.contains($0) }.map {
             "\(id) will no longer use the data in \($0), which is neither copied nor deleted"
         }

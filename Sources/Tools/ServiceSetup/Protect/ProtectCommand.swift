@@ -16,6 +16,7 @@ package let protectCommand = Command(
         Data is not copied to other nodes, so say where it is: "--data none" if there is none, "per-node" (or "disposable")
         if each node keeps its own, "local" if the application must stay with it, or "shared" if all nodes mount the same
         storage. For data on a file system of the cluster, name that resource with --needs instead.
+        A database's data is never "per-node": after a move, it would serve other rows.
         For PostgreSQL's unit, it runs "script run postgresql", which replicates the data.
 
         Only a trial shows that the other nodes can serve. --try moves the application to each of them and back, which
@@ -26,8 +27,8 @@ package let protectCommand = Command(
           protect postgresql --address 10.0.0.9
           protect myapp.service --address 10.0.0.10 --check http://localhost:8080/health --data none
           protect myapp --try
-          protect redis-server --address 10.0.0.10 --data per-node
-          protect myapp --needs redis-server
+          protect mariadb --address 10.0.0.11 --needs db-data
+          protect myapp --needs mariadb
           protect --command '/opt/shop/server --port 8080' --user shop --needs shop-data
           protect --image localhost/wiki --run-options '-p 80:80 -v pages:/data' --data local
         """,
@@ -44,6 +45,9 @@ package let protectCommand = Command(
             "Where its data is: none, per-node, local or shared"),
         CommandOption(
             "data-path", value: "PATH", "Directory on shared storage (repeatable; default: those it declares)"),
+        CommandOption(
+            "restored-on", value: "NODE", "Confirm that its local data has been restored on NODE, and run it there"),
+        CommandOption("ignore-host-name", "Let it move although some of its data is named after a host"),
         CommandOption("needs", value: "RESOURCE", "File system, application or database that it needs (repeatable)"),
         CommandOption("file", value: "PATH", "File or directory that should be the same on all nodes (repeatable)"),
         CommandOption("all-nodes", "Run a stateless application on all nodes, and move only the addresses"),

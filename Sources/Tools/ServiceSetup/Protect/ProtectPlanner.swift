@@ -27,7 +27,7 @@ struct ProtectPlanner {
     init(_ request: ProtectRequest, _ activity: NodeStatus, _ session: Session) {
         (existing, application, dataPaths) = (request.existing, request.wanted, request.dataPaths)
         (self.activity, self.session) = (activity, session)
-        if application.dataPolicy != .local { application.home = nil }
+        if application.dataPolicy != .local { (application.home, application.awaitsData) = (nil, false) }
     }
 
     /// Makes the planned change in a draft.
@@ -67,6 +67,12 @@ struct ProtectPlanner {
         }
         application.mounts = (managed + shared).uniqued
         var survey = try examine()
+        if let home = application.home, existing?.home ?? home != home, let node = survey.running.first, node != home {
+            throw CommandFailure(
+                .unsafe, "\(id) is running on \(node), so the copy of its data on \(home) is out of date",
+                advice: "Nothing was changed. Before you copy the data, run: \(session.programName) resource stop \(id)"
+            )
+        }
         if !survey.missingDependencies.isEmpty {
             try addDependencies(survey)
             survey = try examine()
@@ -130,7 +136,12 @@ struct ProtectPlanner {
     private func requireHarmless(_ forecast: Forecast, _ survey: NodeSurvey) throws {
         guard !session.options.forces else { return }
         let advice = "Nothing was changed. Remove the cause, or add --force to accept this."
-        let reason = forecast.reason(about: id, on: survey.running.first)
+        let disabled = try application.needs.flatMap(proposal().catalog.primitives).first(where: \.isDisabled)
+        let reason =
+            disabled.map {
+                ", because \($0.id) is disabled. To start that, run: \(session.programName) resource start \($0.id)"
+            }
+            ?? forecast.reason(about: id, on: survey.running.first)
         if forecast.status.places(of: id).isEmpty, existing == nil || !survey.running.isEmpty {
             throw CommandFailure(
                 .failure, "the cluster would \(survey.running.isEmpty ? "not start" : "stop") \(id)\(reason)",

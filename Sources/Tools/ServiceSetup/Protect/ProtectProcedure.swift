@@ -41,7 +41,7 @@ struct ProtectProcedure: SetupProcedure {
     func run() throws -> String {
         var (planner, survey) = (planner, survey)
         guard let plan = try planner.plan(survey, showsConfiguration: showsConfiguration) else {
-            warnOfRisks()
+            try examineResult()
             let sentence = "\(id) is already protected like this. Its configuration was not changed."
             return wantsTrial ? sentence : announce(sentence)
         }
@@ -66,9 +66,11 @@ struct ProtectProcedure: SetupProcedure {
         defer { session.options = options }
         try apply(planner, survey)
         // A service without a health check may die just after a start that looked successful.
-        session.facilities.pause(.seconds(1))
+        // It may also need a moment to create its data.
+        let isBlind = survey.running.isEmpty && planner.application.check == nil && planner.application.needsFixedNames
+        session.facilities.pause(.seconds(isBlind ? 5 : 1))
         try awaitResult()
-        warnOfRisks()
+        try examineResult()
         let result = try reportResult(since: earlier)
         if survey.running.isEmpty { try StartMeasurement(of: id, session)?.record(session) }
         return result
@@ -99,12 +101,23 @@ struct ProtectProcedure: SetupProcedure {
     }
 
     /// Has the nodes write their gates, and reports what keeps them from it.
-    private func warnOfRisks() {
-        for (node, findings) in readinessFindings(of: activity.members, session).sorted(by: { $0.key < $1.key }) {
-            for finding in findings where finding.subject == id && finding.kind == .obstacle {
-                session.console.warning("\(id) is at risk on \(node), because \(finding.detail)")
-            }
+    private func examineResult() throws {
+        let findings = readinessFindings(of: activity.members, session).sorted { $0.key < $1.key }
+            .flatMap { node, all in all.filter { $0.subject == id }.map { (node: node, finding: $0) } }
+        for (node, finding) in findings where finding.kind == .obstacle {
+            session.console.warning("\(id) is at risk on \(node), because \(finding.detail)")
         }
+        // The survey could not see data that only the first start has created.
+        guard let (node, finding) = findings.first(where: { $0.finding.kind == .hostNamedData }) else { return }
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
+            guard var application = draft.catalog.application(id) else { return }
+            application.home = node
+            try draft.write(application)
+        }
+        let (cause, remedy) = planner.application.hostNameProblem(finding.detail)
+        throw CommandFailure(
+            .unsafe, "\(cause). It keeps running, but stays on \(node)",
+            advice: "\(remedy). Then it can move again after: \(session.programName) protect \(id)")
     }
 
     private func apply(_ planner: ProtectPlanner, _ survey: NodeSurvey) throws {
@@ -160,6 +173,11 @@ struct ProtectProcedure: SetupProcedure {
             return announce(
                 "\(id) is protected, but stays stopped until you run: \(program) resource start \(catalog.outermost(id))"
             )
+        }
+        if application.awaitsData, let home = application.home {
+            return announce(
+                "\(id) is protected, but waits for its data on \(home). "
+                    + application.restoreAdvice(on: home, programName: program))
         }
         let ids = application.addresses.compactMap(\.id) + [id]
         var own = status

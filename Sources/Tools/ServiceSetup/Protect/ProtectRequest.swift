@@ -40,6 +40,8 @@ struct ProtectRequest {
         wanted.files = try paths("file") ?? wanted.files
         dataPaths = try paths("data-path")
         wanted.dataPolicy = arguments.value("data").flatMap(DataPolicy.init(word:)) ?? wanted.dataPolicy
+        wanted.ignoresHostName = wanted.ignoresHostName || arguments.has("ignore-host-name")
+        try readRestoration()
         try readAddresses()
         try readCheck()
         try readNeeds()
@@ -123,13 +125,19 @@ struct ProtectRequest {
     }
 
     private static func defaultName(of workload: Workload) -> String {
+        // The dot in php8.2-fpm begins no extension.
+        if workload.unit != nil { return identifier(from: workload.agent.type[...]) }
         // A script says more than its interpreter.
         let words = workload.identity.value.split(separator: " ").filter { !$0.contains("=") }
         let isScript = words.count > 1 && [".py", ".sh", ".js", ".rb", ".pl"].contains(where: words[1].hasSuffix)
         let file = words.dropFirst(isScript ? 1 : 0).first?.split(separator: "/").last?.prefix {
             $0 != "." && $0 != ":"
         }
-        return String((file ?? "").map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") ? $0 : "-" })
+        return identifier(from: file ?? "")
+    }
+
+    private static func identifier(from name: Substring) -> String {
+        String(name.map { $0.isASCII && ($0.isLetter || $0.isNumber || "_.".contains($0)) ? $0 : "-" })
     }
 
     private static func workload(_ arguments: Arguments, programName: String) throws(CommandFailure) -> Workload {
@@ -179,6 +187,19 @@ struct ProtectRequest {
             throw .usage("protect: --\(option) needs an absolute path below /, without spaces, not \"\(path)\"")
         }
         return values(option)?.map(normalizedPath).uniqued
+    }
+
+    private mutating func readRestoration() throws(CommandFailure) {
+        guard let name = arguments.value("restored-on") else { return }
+        guard existing?.home != nil else {
+            throw .usage("protect: --restored-on is only for an application that stays on one node with its data")
+        }
+        let nodes = catalog.reader.nodes.compactMap { $0["uname"] }
+        guard let node = nodes.first(where: { NodeName(name).matches($0) }) else {
+            throw .noSuchObject(
+                "--restored-on: node \"\(name)\" does not exist", advice: "The nodes are \(list(nodes, last: "and")).")
+        }
+        (wanted.home, wanted.awaitsData) = (node, false)
     }
 
     private mutating func readAddresses() throws(CommandFailure) {

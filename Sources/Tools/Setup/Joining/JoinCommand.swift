@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Applications
 internal import CRMCommands
 internal import CommandSession
 internal import CorosyncConf
@@ -175,6 +176,9 @@ private func begin(_ session: Session, _ name: String, isQuiet: Bool) throws(Com
                 "Check that no firewall blocks UDP port 5405. To see the link status, run: \(session.programName) messaging"
         )
     }
+    // Until then, this node may not have the cluster's configuration.
+    _ = session.wait.forActivity(within: 5) { $0.phase != .joining }
+    warnOfLocalData(on: activity.node, hasJoined: true, session)
     if isQuiet { return }
     let others = activity.members.filter { $0 != activity.node }
     session.console.note("\(activity.node) has joined the cluster with \(list(others, last: "and"))")

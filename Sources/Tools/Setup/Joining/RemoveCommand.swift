@@ -82,6 +82,7 @@ private func remove(_ name: String, _ session: Session, _ arguments: Arguments) 
     defer { witness?.unregister() }
     try forget(node.name, session)
     try witness?.finish()
+    warnOfLocalData(on: node.name, hasJoined: false, session)
     guard !arguments.has("quiet") else { return }
     session.console.note("removed \(node.name) from the cluster")
     let fencing = try session.cluster.snapshot(of: session.connection().document()).fencing()

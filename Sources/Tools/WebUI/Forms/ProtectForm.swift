@@ -161,7 +161,16 @@ struct ProtectForm {
         for (name, value) in existing.workload.parameters { values[name == "options" ? "run-options" : name] = value }
         return emptySections.map { section in
             var section = section
-            section.fields.removeAll { ["unit", "container", "name", "all-nodes"].contains($0.name) }
+            section.fields.removeAll {
+                ["unit", "container", "name", "all-nodes"].contains($0.name)
+                    || $0.name == "ignore-host-name" && existing.ignoresHostName
+            }
+            if section.isCollapsed, existing.home != nil {
+                section.fields.append(
+                    FormField(
+                        name: "restored-on", label: "Data restored on",
+                        help: "The node on which you have restored its data. It then runs there."))
+            }
             for (index, field) in section.fields.enumerated() {
                 guard case let value?? = values[field.name] else { continue }
                 (section.fields[index].value, section.fields[index].isSecret) = (
@@ -235,6 +244,9 @@ struct ProtectForm {
                         "startup", "Startup time",
                         "The time to pass the health check after a start: by default what systemd allows, and at least 60s"
                     ),
+                    checkbox(
+                        "ignore-host-name", "Ignore host names",
+                        "Let it move although some of its data is named after a host."),
                     checkbox(
                         "force", "Force",
                         "Skip offline nodes, take over an address that was assigned by hand, and accept a move or restart."

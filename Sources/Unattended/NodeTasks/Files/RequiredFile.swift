@@ -1,4 +1,4 @@
-internal import APIMessages
+package import APIMessages
 internal import Agents
 internal import CLinux
 internal import CorosyncConf
@@ -7,6 +7,11 @@ package import JSONText
 internal import Linux
 internal import NodeSupport
 internal import XMLTree
+
+extension NodeFinding.Kind {
+    /// Some of the resource's `required-files` are not compared. The detail says which, and can follow the word "because".
+    package static let notCompared = Self(rawValue: "not_compared")
+}
 
 /// A file, directory or symbolic link among a resource's `required-files`, described so that nodes can compare it.
 package struct RequiredFile: Equatable {
@@ -30,15 +35,27 @@ package struct RequiredFile: Equatable {
     package let hasExtraRights: Bool
     /// Whether a directory above it keeps other users out. Nodes may differ in that.
     private let isShielded: Bool
+    /// What a comparison of it, or of a directory's entries, would miss. It can follow the word "because".
+    package private(set) var omission: String?
+    /// Whether the list ends with it only because of the limit.
+    package private(set) var isLastBeforeLimit = false
+
+    /// Whether every user of its node may read it.
+    package var isPublic: Bool { mode & 0o044 == 0o044 && !isShielded && !hasExtraRights }
 
     package static func == (a: Self, b: Self) -> Bool {
         (a.path, a.kind, a.permissions, a.content) == (b.path, b.kind, b.permissions, b.content)
     }
 
     private static func isShielded(_ path: String) -> Bool {
-        var (status, parent) = (stat(), parentDirectory(of: path))
-        return parent.count < path.count
-            && (stat(parent, &status) == 0 && status.st_mode & S_IXOTH == 0 || isShielded(parent))
+        func isClosed(_ directory: String) -> Bool {
+            var status = stat()
+            return stat(directory, &status) == 0 && status.st_mode & S_IXOTH == 0
+                || directory != "/" && isClosed(parentDirectory(of: directory))
+        }
+        // A link may lead into a private directory.
+        let parent = parentDirectory(of: path)
+        return isClosed(parent) || isClosed(resolvedPath(parent))
     }
 
     /// Returns the first 1,000 entries at and below some paths, with each directory before its entries. Only a link to a
@@ -46,11 +63,29 @@ package struct RequiredFile: Equatable {
     static func all(under paths: [String]) -> [RequiredFile] {
         var (found, pending) = ([RequiredFile](), Array(paths.reversed()))
         while found.count < countLimit, let path = pending.popLast() {
-            guard let pinned = try? pin(path, isDeclared: paths.contains(path)), let file = RequiredFile(path, pinned)
-            else { continue }
+            let pinned: PinnedPath
+            do { pinned = try pin(path, isDeclared: paths.contains(path)) } catch {
+                let isGone = (error as? SystemCallFailure)?.code == ENOENT && !path.contains("\u{fffd}")
+                if !isGone, let parent = found.lastIndex(where: { $0.path == parentDirectory(of: path) }) {
+                    found[parent].omission =
+                        path.contains("\u{fffd}")
+                        ? "the name of \(path) is not UTF-8" : "\(path) cannot be read (\(error))"
+                }
+                continue
+            }
+            guard var file = RequiredFile(path, pinned) else { continue }
+            if file.kind == .link, paths.contains(path), case let target = resolvedPath(path),
+                !paths.contains(where: { $0 != path && isPath(target, within: resolvedPath($0)) })
+            {
+                file.omission = "\(path) is only a link to \(target), which is not among them"
+            }
             found.append(file)
             guard file.kind == .directory else { continue }
             pending += pinned.withPath { Directory.names(in: $0) }.prefix(countLimit).reversed().map { path + "/" + $0 }
+        }
+        if !pending.isEmpty, let last = found.indices.last {
+            found[last].isLastBeforeLimit = true
+            found[last].omission = "only the first 1,000 are looked at, up to \(found[last].path)"
         }
         return found
     }
@@ -70,11 +105,18 @@ package struct RequiredFile: Equatable {
     private init?(_ path: String, _ pinned: PinnedPath) {
         let status = pinned.status
         switch pinned.type {
-        case S_IFDIR: (kind, content) = (.directory, "")
+        case S_IFDIR:
+            (kind, content) = (.directory, "")
+            if pinned.withPath({ access($0, R_OK | X_OK) }) != 0 { omission = "\(path) cannot be read" }
         case S_IFLNK: (kind, content) = (.link, pinned.linkTarget ?? "")
         case S_IFREG:
             let bytes = status.st_size > Self.digestLimit ? nil : try? pinned.open().readAll(limit: Self.digestLimit)
             (kind, content) = (.file, bytes.map(md5Digest) ?? "\(status.st_size) bytes")
+            if bytes == nil {
+                omission =
+                    status.st_size > Self.digestLimit
+                    ? "\(path) is larger than \(Self.digestLimit >> 20) MiB" : "\(path) cannot be read"
+            }
         default: return nil
         }
         (self.path, isShielded) = (path, Self.isShielded(path))
@@ -83,6 +125,7 @@ package struct RequiredFile: Equatable {
         hasExtraRights = rights.contains { name in pinned.withPath { getxattr($0, name, nil, 0) } > 0 }
         owner = Account(number: status.st_uid)?.name ?? String(status.st_uid)
         group = getgrgid(status.st_gid).map { String(cString: $0.pointee.gr_name) } ?? String(status.st_gid)
+        if hasExtraRights, omission == nil { omission = "\(path) has an ACL or capabilities" }
     }
 
     package var permissions: String { "\(owner):\(group) \(String(mode, radix: 8))\(hasExtraRights ? "+" : "")" }
@@ -165,7 +208,8 @@ extension RequiredFile {
             "path": .string(path), "kind": .string(kind.rawValue), "mode": .integer(Int64(mode)),
             "owner": .string(owner),
             "group": .string(group), "content": .string(content), "shielded": .bool(isShielded),
-            "extra-rights": .bool(hasExtraRights),
+            "extra-rights": .bool(hasExtraRights), "omission": omission.map(JSON.string),
+            "last-before-limit": isLastBeforeLimit ? .bool(true) : nil,
         ])
     }
 
@@ -175,9 +219,24 @@ extension RequiredFile {
             let group = json["group"]?.string, let content = json["content"]?.string
         else { return nil }
         (isShielded, hasExtraRights) = (json["shielded"] == .bool(true), json["extra-rights"] == .bool(true))
+        (omission, isLastBeforeLimit) = (json["omission"]?.string, json["last-before-limit"] == .bool(true))
         (self.path, self.kind, self.mode, self.owner, self.group, self.content) = (
             path, kind, mode, owner, group, content
         )
+    }
+}
+
+extension [RequiredFile] {
+    /// Returns a finding for each file, and one about all that a comparison would miss.
+    func findings(about resource: String) -> [NodeFinding] {
+        // The limit hides the most.
+        let reasons = (filter(\.isLastBeforeLimit) + filter { !$0.isLastBeforeLimit }).compactMap(\.omission)
+        let omissions = reasons.prefix(1).map {
+            let more =
+                reasons.count > 1 ? ", and for \(reasons.count - 1) more reason\(reasons.count > 2 ? "s" : "")" : ""
+            return NodeFinding(subject: resource, kind: .notCompared, detail: printable($0) + more)
+        }
+        return omissions + map { $0.finding(about: resource) }
     }
 }
 

@@ -37,6 +37,11 @@ struct ContainerInspection {
 
     var isRunning: Bool { ["Running", "Paused"].contains { json["State"]?[$0] == .bool(true) } }
 
+    /// Unless it was created with `--hostname`, this is the beginning of its ID, which differs between the nodes.
+    var generatedHostName: String? {
+        json["Config"]?["Hostname"]?.string.flatMap { json["Id"]?.string?.hasPrefix($0) == true ? $0 : nil }
+    }
+
     /// Whether `ocf:lockstep:Container` has created it.
     var isReplaceable: Bool { json["Config"]?["Labels"]?["lockstep.created"]?.string == name }
 

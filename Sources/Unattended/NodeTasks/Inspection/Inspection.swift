@@ -60,6 +60,7 @@ struct Inspection {
             var facts: [Fact] = node.active.contains(application.id) ? [(.running, "")] : []
             do { facts += try examine(application) } catch { all.append(error.finding(about: application.id)) }
             facts += storage(of: application, declared: facts.filter { $0.kind == .declaredData }.map(\.detail))
+            facts += hostNamedData(of: application, mounts: facts.filter { $0.kind == .mountPoint }.map(\.detail))
             if facts.contains(where: { $0.kind == .running }), let check = node.reader.healthCheck(of: primitive),
                 let problem = try HealthCheck.Target(check.target)?.problem(timeout: check.timeout)
             {
@@ -140,6 +141,15 @@ struct Inspection {
             }
             return (.mountPoint, mount.directory)
         }
+    }
+
+    private func hostNamedData(of application: Application, mounts: [String]) -> [Fact] {
+        guard application.needsFixedNames else { return [] }
+        let container = application.workload.containerName.flatMap { try? ContainerInspection($0) }
+        let directories = (application.mounts + mounts).uniqued.filter { !unmounted(mounts).contains($0) }
+        return HostNamedData(node, also: container?.generatedHostName).first(under: directories).map {
+            [(.hostNamedData, $0)]
+        } ?? []
     }
 
     /// Reports the dependencies between an application's unit and those of other resources that no constraint covers.

@@ -50,8 +50,12 @@ package struct Application: Equatable {
     package var dataPolicy: DataPolicy?
     /// The mount points without which it does not start.
     package var mounts: [String] = []
-    /// The only node on which it may run, with the policy `local`.
+    /// The only node on which it may run: with the policy `local`, or because its data is named after that host.
     package var home: String?
+    /// Whether `home` has a new disk, and the administrator has not said yet that the data is restored.
+    package var awaitsData = false
+    /// Whether the administrator has said that it does not depend on the names of hosts in its data.
+    package var ignoresHostName = false
     /// The IDs of the resources that start before it. It runs on the same node as each, except for an address.
     package var needs: [String] = []
 
@@ -62,17 +66,19 @@ package struct Application: Equatable {
         let condition =
             mounts.isEmpty
             ? "" : " It does not start unless \(list(mounts, last: "and")) \(mounts.count == 1 ? "is" : "are") mounted."
+        if let home { return "\(id) stays on \(home) with its data, and is down whenever \(home) is." }
         return switch dataPolicy {
-        case nil, .stateless: nil
+        case nil, .stateless, .local: nil
         case .shared: "The data of \(id) is on shared storage, which the cluster does not mount." + condition
         case .fileSystem: "The data of \(id) moves with it." + condition
         case .perNode: "Each node has its own data for \(id): after a move, it continues with whatever that node has."
-        case .local: home.map { "\(id) stays on \($0) with its data, and is down whenever \($0) is." }
         }
     }
 
-    /// The ending of the ID of the location constraint for `home`.
-    package static let homeEnding = "-stays-with-its-data"
+    /// Whether another node is expected to continue with the same files, which must then not be named after a host.
+    package var needsFixedNames: Bool {
+        [.shared, .fileSystem].contains(dataPolicy) && !isOnAllNodes && !ignoresHostName
+    }
 }
 
 /// The applications in a configuration, and how its resources are tied together.
@@ -83,7 +89,7 @@ package struct ApplicationCatalog {
     private var members: [String: [ConfiguredPrimitive]] = [:]
     /// For each top-level resource, those that a mandatory colocation puts it with, and those that are ordered before it.
     private var primaries: [String: [String]] = [:], predecessors: [String: [String]] = [:]
-    private var homes: [String: String] = [:]
+    private var homes: [String: DataHome] = [:]
 
     package init(_ reader: ConfigurationReader) {
         self.reader = reader
@@ -99,10 +105,9 @@ package struct ApplicationCatalog {
             } else if let id = constraint["rsc"], let primary = constraint["with-rsc"] {
                 guard Score(parsing: constraint["score"]) == .infinity else { continue }
                 primaries[outermost(id), default: []].append(outermost(primary))
-            } else if let id = constraint["rsc"], constraint.id?.hasSuffix(Application.homeEnding) == true {
-                homes[id] = constraint.child("rule")?.child("expression")?["value"]
             }
         }
+        for home in DataHome.all(in: reader.configuration) { homes[home.resource] = home }
     }
 
     /// The primitives with a `data-policy` of their own, in configuration order.
@@ -155,7 +160,9 @@ package struct ApplicationCatalog {
         application.files = reader.requiredFiles(of: primitive)
         application.dataPolicy = meta[DataPolicy.attribute].flatMap(DataPolicy.init(word:))
         application.mounts = primitive.requiredMounts
-        application.home = homes[id] ?? homes[top]
+        let home = homes[id] ?? homes[top]
+        (application.home, application.awaitsData) = (home?.node, home?.hold != nil)
+        application.ignoresHostName = Bool(flagText: meta["ignore-host-name"] ?? "") == true
         application.addresses = primitives(in: group(of: id)).compactMap { Application.Address($0, reader) }
         for other in (predecessors[top] ?? []).uniqued {
             let address = self.primitive(other).flatMap { Application.Address($0, reader) }

@@ -16,13 +16,17 @@ internal import XMLTree
 struct ReadinessCheck {
     /// How many programs one check may run, so that it ends in time however many resources there are.
     private static let programLimit = 200
-    private static let systemDirectories = ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/lib"]
+    /// How many findings of one check the daemon shares with the other nodes, less some for gates and certificates.
+    private static let findingLimit = 1900
+    private static let systemDirectories = ["/bin", "/etc", "/sbin", "/usr/bin", "/usr/sbin", "/usr/lib"]
 
     private let local: LocalNode
     private let agents: InstalledAgents
     private let node: NodeView
     /// The directories on which the cluster mounts file systems that are not mounted here now.
     private let mounts: [String]
+    /// The directories of all its file systems. What is in them moves, so it is not compared.
+    private let storage: [String]
     private let primitives: [ConfiguredPrimitive]
     private let prerequisites: Prerequisites
     /// Whether an absent prerequisite may provide an interface, or any file that is not part of the operating system.
@@ -33,6 +37,7 @@ struct ReadinessCheck {
         self.node = node
         primitives = node.reader.primitives()
         mounts = primitives.filter { !node.active.contains($0.id) }.compactMap(node.mountPoint)
+        storage = primitives.compactMap(node.mountPoint)
         prerequisites = Prerequisites(node, primitives)
     }
 
@@ -51,6 +56,7 @@ struct ReadinessCheck {
         all += large + leftovers(of: managed) + strayContainers(among: checked, budget: &budget)
         let catalog = checked.contains { $0.meta[DataPolicy.attribute] != nil } ? ApplicationCatalog(node.reader) : nil
         all += catalog?.applications.prefix(Self.programLimit).map { fingerprint(of: $0, among: all) } ?? []
+        all += catalog?.applications.prefix(Self.programLimit).compactMap(hostNamedData) ?? []
         let blamed = Set(all.filter { $0.kind == .notReady }.map(\.subject))
         let validated = Array(checked.lazy.filter { !blamed.contains($0.id) && isValidated($0) }.prefix(budget))
         // Agents create directories and change owners while they validate.
@@ -61,19 +67,43 @@ struct ReadinessCheck {
                 NodeFinding(subject: $0.id, kind: .notValidated, detail: "its kernel lacks Landlock")
             }
         }
-        return all.filter { $0.kind != .file } + all.filter { $0.kind == .file }
+        return Self.withinLimit(all)
+    }
+
+    /// Leaves out the files of the resources for which there is no room, and says so.
+    static func withinLimit(_ findings: [NodeFinding]) -> [NodeFinding] {
+        let files = Dictionary(grouping: findings.filter { $0.kind == .file }, by: \.subject).sorted { $0.key < $1.key }
+        var (others, kept) = (findings.filter { $0.kind != .file }, [NodeFinding]())
+        let room = findingLimit - others.count - files.count
+        for (id, own) in files {
+            guard kept.count + own.count > room else {
+                kept += own
+                continue
+            }
+            others.append(
+                NodeFinding(
+                    subject: id, kind: .notCompared, detail: "all resources together have too many for the status"))
+        }
+        return others + kept
+    }
+
+    private func hostNamedData(of application: Application) -> NodeFinding? {
+        guard application.needsFixedNames, node.active.contains(application.id) else { return nil }
+        return HostNamedData(node).first(under: application.mounts).map {
+            NodeFinding(subject: application.id, kind: .hostNamedData, detail: printable($0))
+        }
     }
 
     /// Returns what Lockstep can tell about a primitive without calling its agent.
     ///
     /// - Parameter advises: Whether to add what a user of `crm protect` can do about it.
     func findings(about primitive: ConfiguredPrimitive, advises: Bool = false, budget: inout Int) -> [NodeFinding] {
-        let paths = node.reader.requiredFiles(of: primitive).filter(isLocal)
-        var problems = paths.filter { !fileExists($0) }.map {
+        let paths = node.reader.requiredFiles(of: primitive)
+        var problems = paths.filter { isLocal($0) && !fileExists($0) }.map {
             Lack("\($0) does not exist", remedy: "Copy it there")
         }
-        problems += paths.compactMap(RequiredFile.refusal).map { Lack($0) }
-        let files = RequiredFile.all(under: paths)
+        let compared = paths.filter { path in !storage.contains { isPath(resolvedPath(path), within: $0) } }
+        problems += compared.compactMap(RequiredFile.refusal).map { Lack($0) }
         // The inspection has better advice about the directories that `crm protect` proposes.
         problems += unmounted(advises ? [] : primitive.requiredMounts.filter(isLocal)).map {
             Lack("\($0) is not mounted")
@@ -103,7 +133,11 @@ struct ReadinessCheck {
                     subject: primitive.id, kind: .notReady,
                     detail: printable($0.text) + (advises ? ". " + $0.remedy : ""))
             }
-            + files.map { $0.finding(about: primitive.id) }
+            + RequiredFile.all(under: compared).findings(about: primitive.id)
+            + compared.filter { !fileExists($0) && linkTarget($0) == nil && !isLocal($0) }.map {
+                // Another resource may provide it, so it is no obstacle. It is not the same as on a node that has it, though.
+                NodeFinding(subject: primitive.id, kind: .file, detail: "\(printable($0))\tmissing")
+            }
     }
 
     /// Digests what a failover trial has shown to work. Other files of the application are unknown.
@@ -192,6 +226,8 @@ struct ReadinessCheck {
             [
                 ("OCF_RESOURCE_INSTANCE", primitive.id), ("OCF_RESKEY_CRM_meta_timeout", "10000"),
                 ("OCF_RESKEY_CRM_meta_on_node", node.name),
+                // At the default level, an agent may check only its parameters, and nothing on this host.
+                ("OCF_CHECK_LEVEL", "10"),
             ]
             + node.parameters(of: primitive).map { ("OCF_RESKEY_" + $0.key, $0.value) }
         guard let agent = AgentReference(of: primitive.element),

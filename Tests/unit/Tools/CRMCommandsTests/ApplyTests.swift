@@ -49,7 +49,7 @@ import XMLTree
         a + " params state=\"lrm://\" meta target-role=Stopped priority=1", b + " meta is-managed=false", f, g,
         "node n1 attributes standby=on rack=1 fencing-proven=1 master-a=5", "node n2 attributes maintenance=true",
         "location cli-prefer-a a inf: n1", "location cli-ban-b-on-n2 b -inf: n2",
-        "location drbd-fence-by-handler-r0-a a -inf: n2",
+        "location drbd-fence-by-handler-r0-a a -inf: n2", "location b-waits-for-its-data b -inf: n1",
         "rsc_defaults lockstep-rolling-upgrade: resource-stickiness=1",
         "property maintenance-mode=true dc-version=1 cluster-name=c", "property replication-record-b: version=3",
         "property mysql_replication: a_REPL_INFO=n1",
@@ -58,8 +58,9 @@ import XMLTree
     @Test func exportOmitsOperationalStateAndMatchesTheCluster() throws {
         cluster = try TestCluster(Self.busy)
         let exported = try run("configure export", on: cluster)
-        for word in ["target-role", "standby", "maintenance", "cli-", "drbd", "record", "REPL", "dc-version", "proven"]
-        {
+        for word in [
+            "target-role", "standby", "maintenance", "cli-", "drbd", "record", "REPL", "dc-version", "proven", "waits",
+        ] {
             #expect(!exported.output.contains(word))
         }
         #expect(exported.errors.contains("target-role=Stopped of a"))

@@ -52,6 +52,62 @@ import Testing
         }
     }
 
+    @Test func whatIsNotComparedIsNamed() throws {
+        try withDirectory { top in
+            func omissions(_ path: String) -> [String] {
+                RequiredFile.all(under: [path]).compactMap { RequiredFile($0.json) }.findings(about: "app")
+                    .filter { $0.kind == .notCompared }.map(\.detail)
+            }
+            try Directory.create(top + "/many", mode: 0o755)
+            for number in 1000..<1999 { try File.write([], to: "\(top)/many/\(number)") }
+            #expect(omissions(top + "/many") == [])
+            try File.write([], to: top + "/many/wp-config.php")
+            #expect(omissions(top + "/many") == ["only the first 1,000 are looked at, up to \(top)/many/1998"])
+            try File.write([], to: top + "/large")
+            try #require(truncate(top + "/large", 17 << 20) == 0 && symlink("large", top + "/link") == 0)
+            #expect(omissions(top + "/large") == ["\(top)/large is larger than 16 MiB"])
+            #expect(omissions(top + "/link").map { $0.contains("only a link") } == [true])
+            try Directory.create(top + "/latin", mode: 0o755)
+            try #require(mkdir(((top + "/latin/").utf8 + [0xe4, 0]).map { CChar(bitPattern: $0) }, 0o755) == 0)
+            #expect(omissions(top + "/latin").map { $0.contains("is not UTF-8") } == [true])
+            rmdir(((top + "/latin/").utf8 + [0xe4, 0]).map { CChar(bitPattern: $0) })
+        }
+    }
+
+    @Test func resourceWhoseFilesFindNoRoomIsNamed() {
+        let findings = ["a", "b"].flatMap { id in
+            (0..<1000).map { NodeFinding(subject: id, kind: .file, detail: "/\($0)\t1") }
+        }
+        let warnings = fileWarnings(["n1": ReadinessCheck.withinLimit(findings)], programName: "crm")
+        #expect(warnings.map { $0.hasPrefix("Not all files of b are compared") } == [true])
+    }
+
+    @Test func fileBehindAPrivateDirectoryIsNotPublic() throws {
+        try withDirectory { top in
+            try Directory.create(top + "/private/inner", mode: 0o755, parentMode: 0o700)
+            try File.write([1], to: top + "/private/inner/key")
+            try #require(chmod(top, 0o755) == 0 && symlink(top + "/private/inner", top + "/link") == 0)
+            #expect(
+                RequiredFile.all(under: [top + "/private/inner/key", top + "/link/key"]).map(\.isPublic) == [
+                    false, false,
+                ])
+        }
+    }
+
+    @Test(
+        arguments: [
+            ("mnesia/rabbit@n1/messages", "mnesia/rabbit@n1"), ("queue-N2.db", "queue-N2.db"), ("n10/plan1", nil),
+            ("mysql/n1.pid", nil), ("n1-bin.000001", nil), ("n1.log.1", nil), ("ann/cur/17.M2P3.n1:2,S", nil),
+        ] as [(String, String?)])
+    func dataThatIsNamedAfterAHostIsFound(file: String, found: String?) throws {
+        try withDirectory { top in
+            try Directory.create(parentDirectory(of: "\(top)/data/\(file)"), mode: 0o755, parentMode: 0o755)
+            try File.write([1], to: "\(top)/data/\(file)")
+            #expect(
+                HostNamedData(names: ["n1", "n2"]).first(under: [top + "/data"]) == found.map { "\(top)/data/\($0)" })
+        }
+    }
+
     @Test func outputCannotControlTheTerminal() {
         #expect(printable("\u{1b}[31merror\u{1b}[0m\u{7}\u{9b}") == "error  ")
     }

@@ -86,6 +86,27 @@ extension ConfigurationDraft {
         #expect(draft.resourceIDs.isEmpty && draft.ties.isEmpty)
     }
 
+    @Test(arguments: [([], 1), (["group g fs db"], 0), (["location away db -inf: n2"], 0)] as [([String], Int)])
+    func databaseThatWouldMoveWithoutItsDataIsNamed(ties: [String], count: Int) throws {
+        let draft = try configuration(
+            ["node 1: n1", "node 2: n2", "primitive db ocf:heartbeat:mysql"] + storage + ties)
+        #expect(draft.catalog.databasesWithoutStorage(programName: "crm").count == count)
+    }
+
+    @Test func onlyTheOwnerEndsTheWaitForLocalData() throws {
+        var saved = try configuration()
+        try saved.protect("a") { ($0.dataPolicy, $0.home) = (.local, "n1") }
+        var draft = saved
+        try draft.configure(["location a-waits-for-its-data a -inf: n1"])
+        try draft.protect("a") { $0.addresses = [.init(ip: "10.0.0.1")] }
+        #expect(draft.ties.contains("location a-waits-for-its-data a -inf: n1"))
+        draft.configuration = saved.configuration
+        ClusterOwnedSettings.preserveHolds(in: &draft)
+        #expect(draft.catalog.application("a")?.awaitsData == true)
+        try draft.protect("a") { ($0.home, $0.awaitsData) = ("n2", false) }
+        #expect(draft.ties == ["location a-stays-with-its-data a rule -inf: #uname ne n2"])
+    }
+
     @Test func localDataKeepsItsConstraintWhenAnAddressIsAdded() throws {
         var draft = try configuration()
         try draft.protect("a") { ($0.dataPolicy, $0.home) = (.local, "n1") }

@@ -1,0 +1,39 @@
+package import XMLTree
+
+/// The location constraint that keeps an application on the one node that has its data.
+///
+/// It knows that node only by its name. A second constraint, the *hold*, keeps the application from starting on a new host or
+/// disk with that name. Both are ordinary constraints, so every scheduler obeys them.
+///
+/// - Source: docs/how-to/applications.md, "Restore local data".
+package struct DataHome: Equatable, Sendable {
+    /// The endings of the IDs of the two constraints.
+    package static let ending = "-stays-with-its-data", holdEnding = "-waits-for-its-data"
+
+    /// The ID of the constraint, which stays the same if the resource is renamed.
+    package let id: String
+    package let resource: String
+    package let node: String
+    /// The hold, if there is one.
+    package let hold: XMLElement?
+
+    package static func all(in configuration: XMLElement) -> [DataHome] {
+        let constraints = configuration.child("constraints")?.children("rsc_location") ?? []
+        let holds = constraints.filter(isHold)
+        return constraints.compactMap { constraint in
+            guard let id = constraint.id, id.hasSuffix(ending), let resource = constraint["rsc"],
+                let node = constraint.child("rule")?.child("expression")?["value"]
+            else { return nil }
+            return DataHome(id: id, resource: resource, node: node, hold: holds.first { $0["rsc"] == resource })
+        }
+    }
+
+    package static func isHold(_ constraint: XMLElement) -> Bool {
+        constraint.name == "rsc_location" && constraint.id?.hasSuffix(holdEnding) == true
+    }
+
+    package var newHold: XMLElement {
+        let name = id.dropLast(Self.ending.count) + Self.holdEnding
+        return XMLElement("rsc_location", ["id": String(name), "rsc": resource, "node": node, "score": "-INFINITY"])
+    }
+}
