@@ -27,7 +27,7 @@ PROTECT = f"crm protect myapp.service --address {SERVICE_ADDRESS} --check http:/
 PAST_LINK_DELAY = 4.5
 # The hosts are containers themselves. They cannot create every kind of cgroup, or keep an overlay on their own overlay.
 PODMAN_FILES = {
-    "/etc/containers/containers.conf": """[containers]\ncgroups = "disabled"\ndefault_ulimits = []\nnetns = "host"\nutsns = "host"
+    "/etc/containers/containers.conf": """[containers]\ncgroups = "disabled"\ndefault_ulimits = []\ndefault_sysctls = []\nnetns = "host"\nutsns = "host"
         [engine]\ncgroup_manager = "cgroupfs"\nevents_logger = "none"\nruntime = "crun"\n""",
     "/etc/containers/storage.conf": '[storage]\ndriver = "overlay"\nrunroot = "/run/containers/run"\ngraphroot = "/run/containers/graph"\n',
 }
@@ -309,7 +309,8 @@ def test_containers_keep_their_data_and_have_one_owner(pair):
     n2.sh("crm --wait resource stop notes; podman rm notes; crm --wait resource start notes || :")
     assert "cannot find the container notes" in words(n2, "crm status") and not n2.sh("podman ps --all --quiet")
 
-    n1.sh("crm protect --image localhost/wiki --run-options '-dv /usr:/usr:ro -v pages:/pages' --data local")
+    n1.sh("crm protect --image localhost/wiki --run-options '-dv /usr:/usr:ro -v pages:/pages --uts private --network none' --data local")
+    assert n1.sh("podman exec wiki uname -n") == "wiki\n"
     assert "no longer use the data in pages" in words(n1, "crm protect wiki --run-options '-v /usr:/usr:ro -v typo:/pages'")
     n1.sh("podman cp /etc/passwd wiki:/orders")
     assert "podman start wiki" in words(n1, "crm unprotect wiki")

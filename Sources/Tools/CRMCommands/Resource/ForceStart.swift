@@ -79,6 +79,11 @@ private func unmanage(_ gate: UnitGate, _ activity: NodeStatus, _ session: Sessi
             .unsafe, "the data of \(id) is on \(home)",
             advice: "Nothing was changed. To start it here without that, add --force.")
     }
+    if application?.awaitsData == true, !session.options.forces {
+        throw CommandFailure(
+            .unsafe, "the data of \(id) has not been restored on this node",
+            advice: "Nothing was changed. To start it here without that, add --force.")
+    }
     let absent = status.nodes.filter { $0.kind == .member && !activity.members.contains($0.name) }.map(\.name)
     if !absent.isEmpty, !isCloned { try requireStopped(gate, on: list(absent, last: "and"), session) }
     if isManaged {
