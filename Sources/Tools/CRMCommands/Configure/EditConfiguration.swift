@@ -22,7 +22,9 @@ func saveConfiguration(_ session: Session, _ arguments: Arguments) throws {
 
 /// Writes text to a file, or prints it if `path` is `-`.
 func writeFile(_ path: String, _ text: String, _ session: Session) throws {
-    try path == "-" ? session.console.write(text) : writeFile(path, Array(text.utf8), mode: nil)
+    if path == "-" { return session.console.write(text) }
+    try requireNoNewerExport(at: path)
+    try writeFile(path, Array(text.utf8), mode: nil)
 }
 
 /// `configure edit [xml] [ID …]`: opens the objects in `$EDITOR` and applies the result.

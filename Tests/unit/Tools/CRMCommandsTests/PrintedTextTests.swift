@@ -221,6 +221,23 @@ import XMLTree
         #expect(try diff(heading: ", format=3, for").errors.contains("has format 3"))
     }
 
+    @Test(arguments: ["export", "save"], ["", "\u{feff}", "# Ours.\r\n"])
+    func exportOfANewerFormatIsNotOverwritten(command: String, beginning: String) throws {
+        let cluster = try TestCluster(["primitive a lsb:x"])
+        try withDirectory { directory in
+            for format in [2, 3] {
+                let old = Data("\(beginning)# Lockstep configuration, format=\(format), for\nnovelty a\n".utf8)
+                try old.write(to: URL(fileURLWithPath: directory + "/saved"))
+                let outcome = try run("configure \(command) \(directory)/saved", on: cluster)
+                let isKept = FileManager.default.contents(atPath: directory + "/saved") == old
+                #expect(
+                    [isKept, outcome.status != 0, outcome.errors.contains("format 3")].allSatisfy {
+                        $0 == (format == 3)
+                    })
+            }
+        }
+    }
+
     /// XML reads back in any case, so the tests above would pass if everything were shown that way.
     @Test func onlyCarriageReturnsMakeAValueNeedXML() {
         for value in Self.pieces.flatMap({ first in Self.pieces.map { first + $0 } }) {
