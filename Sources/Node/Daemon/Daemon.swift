@@ -16,6 +16,8 @@ package enum Daemon {
     package static func main(_ arguments: [String]) -> Int32 {
         do {
             let options = try DaemonOptions(arguments)
+            // Before any other thread exists, which could be reading the environment.
+            for (name, value) in EnvironmentFile.corrections { setenv(name, value, 1) }
             switch options.mode {
             case .help(let text): print(text)
             case .version: print("lockstepd \(lockstepVersion)")

@@ -27,12 +27,15 @@ struct PacemakerEnvironment: Equatable {
     private(set) var remarks: [String] = []
 
     /// The variables that this process was started with.
-    static let present = PacemakerEnvironment((try? File.read("/proc/self/environ", limit: 4 << 20)) ?? [])
+    static let present = PacemakerEnvironment(
+        (try? File.read("/proc/self/environ", limit: 4 << 20)) ?? [], corrections: EnvironmentFile.corrections)
 
     /// Parses the `PCMK_` variables from NUL-terminated `NAME=value` entries, as in /proc/PID/environ.
-    init(_ environment: [UInt8]) {
-        for entry in environment.split(separator: 0).map({ String(decoding: $0, as: UTF8.self) })
-        where entry.hasPrefix("PCMK_") {
+    init(_ environment: [UInt8], corrections: [String: String] = [:]) {
+        let entries =
+            environment.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+            .filter { corrections[String($0.prefix { $0 != "=" })] == nil } + corrections.map { "\($0)=\($1)" }.sorted()
+        for entry in entries where entry.hasPrefix("PCMK_") {
             let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
             if parts.count == 2, !parts[1].isEmpty { take(parts[0], parts[1]) }
         }

@@ -39,11 +39,24 @@ import Testing
 
     @Test func environmentFileNamesWhatTheServiceManagerMisreads() {
         func warnings(_ bytes: some Sequence<UInt8>) -> [String] { EnvironmentFile(Array(bytes), path: "f").warnings }
-        #expect(warnings("\u{feff}A=1\n".utf8) == ["f:1: A is not set, because the line has a byte-order mark"])
+        #expect(warnings("\u{feff}A=1\n".utf8) == [])
         #expect(warnings("\nA=“1”\n".utf8) == ["f:2: a curly quote (“) is part of the value of A"])
         #expect(warnings([0xff, 0xfe, 0x41, 0]).first?.contains("UTF-16") == true)
         let latin = EnvironmentFile(Array("# caf".utf8) + [0xe9] + Array("=\nA=1\n".utf8), path: "f")
         #expect(latin.names == ["A"] && latin.warnings.isEmpty)
+    }
+
+    @Test func fileWithByteOrderMarkSetsWhatTheCleanFileWould() {
+        func corrections(_ texts: String...) -> [String: String] {
+            EnvironmentFile.corrections(for: texts.map { EnvironmentFile(Array($0.utf8), path: "f") })
+        }
+        let marked = "\u{feff}A = one two \r\nB='x\\y' \"\\$\\z\nw\"\n;C=1\nD=a\\\n\\ \"b\"\nE F=1\nG\n"
+        #expect(corrections(marked) == ["A": "one two", "B": "x\\y$\\z\nw", "D": "a \"b\""])
+        #expect(corrections("\u{feff}# it's A=\"1\nB=2") == ["B": "2"])
+        #expect(corrections("A=0\nZ=0", "\u{feff}A=1\nB=1\nB=2\nC=1", "C=2") == ["A": "1", "B": "2"])
+        let read = PacemakerEnvironment(
+            Array("PCMK_remote_port=many\0".utf8), corrections: corrections("\u{feff}PCMK_remote_port=7"))
+        #expect(read.remotePort == 7 && read.remarks.isEmpty)
     }
 
     /// What the machine's own file describes is known here.
