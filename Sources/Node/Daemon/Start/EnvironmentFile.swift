@@ -17,10 +17,10 @@ struct EnvironmentFile {
 
     /// The variables that the service manager would have set, had no file a byte-order mark. A daemon that was started in
     /// another way gets nothing from the files.
-    static let corrections = getenv("NOTIFY_SOCKET") == nil ? [:] : corrections(for: installed)
+    static let corrections: [String: String] = getenv("NOTIFY_SOCKET") == nil ? [:] : missedValues(in: installed)
 
     /// - Parameter files: In the order in which they are read. A later one overrides an earlier one.
-    static func corrections(for files: [EnvironmentFile]) -> [String: String] {
+    static func missedValues(in files: [EnvironmentFile]) -> [String: String] {
         files.reduce([:]) { earlier, file in
             earlier.filter { !file.names.contains($0.key) }.merging(file.misreadValues) { $1 }
         }

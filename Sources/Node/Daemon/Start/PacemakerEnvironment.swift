@@ -32,9 +32,11 @@ struct PacemakerEnvironment: Equatable {
 
     /// Parses the `PCMK_` variables from NUL-terminated `NAME=value` entries, as in /proc/PID/environ.
     init(_ environment: [UInt8], corrections: [String: String] = [:]) {
-        let entries =
-            environment.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
-            .filter { corrections[String($0.prefix { $0 != "=" })] == nil } + corrections.map { "\($0)=\($1)" }.sorted()
+        var entries = environment.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+        for (name, value) in corrections.sorted(by: { $0.key < $1.key }) {
+            entries.removeAll { $0.hasPrefix(name + "=") }
+            entries.append("\(name)=\(value)")
+        }
         for entry in entries where entry.hasPrefix("PCMK_") {
             let parts = entry.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
             if parts.count == 2, !parts[1].isEmpty { take(parts[0], parts[1]) }

@@ -48,7 +48,7 @@ import Testing
 
     @Test func fileWithByteOrderMarkSetsWhatTheCleanFileWould() {
         func corrections(_ texts: String...) -> [String: String] {
-            EnvironmentFile.corrections(for: texts.map { EnvironmentFile(Array($0.utf8), path: "f") })
+            EnvironmentFile.missedValues(in: texts.map { EnvironmentFile(Array($0.utf8), path: "f") })
         }
         let marked = "\u{feff}A = one two \r\nB='x\\y' \"\\$\\z\nw\"\n;C=1\nD=a\\\n\\ \"b\"\nE F=1\nG\n"
         #expect(corrections(marked) == ["A": "one two", "B": "x\\y$\\z\nw", "D": "a \"b\""])
