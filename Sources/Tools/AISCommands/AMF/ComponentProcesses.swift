@@ -98,8 +98,11 @@ final class ComponentProcesses {
     private func run(_ command: String, log: String) throws -> Int32 {
         var environment = node.environment
         environment["SA_AMF_COMPONENT_NAME"] = name.description
+        // Every user can read the shell's arguments, and the command may contain a password.
+        environment["LOCKSTEP_AMF_COMMAND"] = command
         var child = Subprocess(
-            "/bin/sh", ["-c", command], environment: environment.map { "\($0)=\($1)" }, mode: .detached)
+            "/bin/sh", ["-c", #"eval "$LOCKSTEP_AMF_COMMAND""#], environment: environment.map { "\($0)=\($1)" },
+            mode: .detached)
         (child.input, child.output, child.errorOutput) = (.null, .appendingTo(log), .appendingTo(log))
         // The component must not inherit this program's choice to ignore SIGPIPE.
         let previous = signal(SIGPIPE, SIG_DFL)

@@ -10,11 +10,12 @@ package func findProgram(_ name: String) -> String? {
 /// Runs a system program, and returns its exit status with its output and errors. Returns `nil` if it is not installed
 /// or does not finish.
 package func systemCommand(
-    _ name: String, _ arguments: [String], limit: Duration = .seconds(20), keepsEmptyLines: Bool = false
+    _ name: String, _ arguments: [String], variables: [String] = [], limit: Duration = .seconds(20),
+    keepsEmptyLines: Bool = false
 ) -> (
     status: Int32, lines: [String]
 )? {
-    let environment = ["PATH=" + AgentInvocation.standardPath, "LC_ALL=C.UTF-8"]
+    let environment = ["PATH=" + AgentInvocation.standardPath, "LC_ALL=C.UTF-8"] + variables
     guard let path = findProgram(name),
         let result = runProgram(path, arguments, environment: environment, limit: limit, includesStandardError: true)
     else { return nil }

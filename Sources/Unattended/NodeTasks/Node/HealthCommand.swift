@@ -48,15 +48,17 @@ extension HealthCheck.Target {
     }
 
     private static func problem(of command: String, timeout: Duration) throws(CommandFailure) -> String? {
-        // timeout(1) also ends the command's children.
-        let line = #"timeout --signal=KILL "$1" sh -c "$2" 2>&1 | tail -c 1000"#
-        let words = ["-o", "pipefail", "-c", line, "check", "\(Double(timeout.milliseconds) / 1000)", command]
+        // timeout(1) also ends the command's children. The command is no argument, because every user can read those.
+        let line = #"timeout --signal=KILL "$1" sh -c 'eval "$LOCKSTEP_CHECK"' 2>&1 | tail -c 1000"#
+        let words = ["-o", "pipefail", "-c", line, "check", "\(Double(timeout.milliseconds) / 1000)"]
         let began = ContinuousClock.now
-        let result = systemCommand("bash", words, limit: timeout + .seconds(1))
+        let result = systemCommand(
+            "bash", words, variables: ["LOCKSTEP_CHECK=" + command], limit: timeout + .seconds(1))
         if result?.status == 0 { return nil }
         if .now - began >= timeout { return "the command did not finish within \(timeout.timeText)" }
         guard let result, ![126, 127].contains(result.status) else {
-            throw CommandFailure(.notInstalled, result?.lines.last ?? "the command did not start")
+            throw CommandFailure(
+                .notInstalled, result?.lines.last?.replacing(": eval: ", with: ": ") ?? "the command did not start")
         }
         return "the command exited with status \(result.status)" + (result.lines.last.map { ", \($0)" } ?? "")
     }
