@@ -10,6 +10,8 @@ package struct Redaction {
     private let isExtraName: (String) -> Bool
     private let secretNames: Set<String>
     private var values: SecretValues
+    /// The parameters that have held a command with arguments, any of which can be a password.
+    private var commandNames: Set<String> = []
 
     /// Creates a redactor for one report.
     ///
@@ -35,8 +37,10 @@ package struct Redaction {
     /// Remembers the sensitive values in a CIB.
     package mutating func learn(from element: XMLElement) {
         if element.name == "configuration" { for value in SecretValues.passwords(in: element) { learn(value: value) } }
-        if element.name == "nvpair", let name = element["name"], let value = element["value"], isHidden(name) {
-            learn(value: value)
+        if element.name == "nvpair", let name = element["name"], let value = element["value"] {
+            let hasArguments = CommandSecrets.isCommand(name) && CommandSecrets.withoutArguments(value) != value
+            if hasArguments { commandNames.insert(name) }
+            if hasArguments || isHidden(name) { learn(value: value) }
         }
         for child in element.children { learn(from: child) }
     }
@@ -47,8 +51,9 @@ package struct Redaction {
     package func hide(in element: inout XMLElement) {
         for attribute in ["value", "exit-reason", "description"] {
             guard let value = element[attribute] else { continue }
-            let isWhole = attribute == "value" && element["name"].map(isHidden) == true
-            let hidden = isWhole ? Self.mask : text(value)
+            let name = attribute == "value" ? element["name"] : nil
+            let shown = name.map(CommandSecrets.isCommand) == true ? CommandSecrets.withoutArguments(value) : value
+            let hidden = name.map(isHidden) == true ? Self.mask : text(shown)
             if hidden != value { element[attribute] = hidden }
         }
         for index in element.children.indices { hide(in: &element.children[index]) }
@@ -88,7 +93,8 @@ package struct Redaction {
         let before = line[..<index]
         switch line[index] {
         case UInt8(ascii: "="):
-            return isHidden(String(decoding: Self.lastName(of: before), as: UTF8.self))
+            let name = String(decoding: Self.lastName(of: before), as: UTF8.self)
+            return isHidden(name) || commandNames.contains(name)
         case UInt8(ascii: " "):
             let name = Self.lastName(of: before)
             if name.starts(with: "--".utf8) { return isHidden(String(decoding: name.dropFirst(2), as: UTF8.self)) }

@@ -79,7 +79,7 @@ package struct SecretValues: Sendable {
     }
 
     /// Returns the passwords that a `configuration` element has in plain text: the parameters of resources and alerts
-    /// that have sensitive names, and the passwords in URLs.
+    /// that have sensitive names, the passwords in URLs and commands, and the URLs of alerts.
     package static func passwords(in configuration: XMLElement) -> Set<String> {
         var (found, verdicts) = (Set<String>(), [String: Bool]())
         for section in configuration.children where ["resources", "alerts"].contains(section.name) {
@@ -91,6 +91,10 @@ package struct SecretValues: Sendable {
                         continue
                     }
                     if value.utf8.contains(UInt8(ascii: "@")) { found.formUnion(passwords(inURLsOf: value)) }
+                    if section.name == "alerts", isWebURL(value) { found.formUnion(secretParts(ofWebhook: value)) }
+                    if value.utf8.contains(UInt8(ascii: " ")), CommandSecrets.isCommand(name) {
+                        found.formUnion(CommandSecrets.passwords(in: value))
+                    }
                     if verdicts[name] == nil { verdicts[name] = isSensitive(name) }
                     // The path of a key file is no secret, and an error message is useless without it.
                     let isPath =
@@ -100,6 +104,17 @@ package struct SecretValues: Sendable {
             }
         }
         return found.filter(isDistinctive)
+    }
+
+    /// Returns whether a value is the URL of a web server. That of a webhook serves as its password.
+    package static func isWebURL(_ value: String) -> Bool {
+        ["http://", "https://"].contains(where: value.lowercased().hasPrefix)
+    }
+
+    /// A program may log the path alone. A short one is no token, and would match ordinary text.
+    private static func secretParts(ofWebhook url: String) -> [String] {
+        let parts: [Substring] = url.split(maxSplits: 2, whereSeparator: { $0 == "/" })
+        return parts.count == 3 && parts[2].count >= 16 ? [url, String(parts[2])] : [url]
     }
 
     private static func passwords(inURLsOf text: String) -> [String] {

@@ -46,11 +46,14 @@ struct CommandHistory {
         try? appendToFile(path, Array((line + "\n").utf8), mode: 0o600)
     }
 
-    /// Returns whether a command sets a secret (`resource secret web set user VALUE`) or a parameter with a
-    /// password-like name.
+    /// Returns whether a command sets a secret (`resource secret web set user VALUE`), the URL of a webhook, or a
+    /// parameter with a password-like name.
     static func containsPassword(_ command: String) -> Bool {
         let words = command.lowercased().split { $0.isWhitespace || "\"'\\".contains($0) }
         let isAboutPasswords = words.contains { $0.contains("secret") || $0.contains("passw") }
+        let hasURL = words.contains { SecretValues.isWebURL(String($0)) }
+        if hasURL, words.contains("add") || words.contains("alert") { return true }
+        if !CommandSecrets.passwords(in: command.filter { $0 != "'" && $0 != "\"" }).isEmpty { return true }
         return isAboutPasswords && words.contains("set")
             || words.contains { word in word.contains("=") && SecretValues.isSensitive(word.prefix { $0 != "=" }) }
     }

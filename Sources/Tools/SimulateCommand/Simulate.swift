@@ -23,7 +23,7 @@ func simulate(
         return .noSuchObject
     }
     for path in storePaths(options) {
-        if let failure = write(simulation.cib.document, to: path) { return failure }
+        if let failure = store(simulation.cib.document, in: path, options) { return failure }
     }
     return code
 }
@@ -37,9 +37,15 @@ private func storePaths(_ options: SimulateOptions) -> [String] {
 /// Checks that the resulting CIB can be saved, before any output is produced.
 private func prepareStore(_ document: XMLElement, _ options: SimulateOptions) -> ExitCode? {
     for path in storePaths(options) {
-        if let failure = write(document, to: path) { return failure }
+        if let failure = store(document, in: path, options) { return failure }
     }
     return nil
+}
+
+/// The input file keeps the permissions that its owner has chosen.
+private func store(_ document: XMLElement, in path: String, _ options: SimulateOptions) -> ExitCode? {
+    guard path == options.source.path else { return write(document, to: path) }
+    return report(path) { () throws(SystemCallFailure) in try File.write(Array(document.formatted().utf8), to: path) }
 }
 
 private func write(_ document: XMLElement, to path: String) -> ExitCode? {
@@ -48,12 +54,12 @@ private func write(_ document: XMLElement, to path: String) -> ExitCode? {
 
 /// Writes a file, and reports the error if that fails.
 private func write(_ bytes: [UInt8], to path: String) -> ExitCode? {
-    report(path) { () throws(SystemCallFailure) in try File.write(bytes, to: path) }
+    report(path) { () throws(SystemCallFailure) in try createPrivateFile(path).write(bytes) }
 }
 
 private func write(_ graph: TransitionGraph, to path: String) -> ExitCode? {
     report(path) { () throws(SystemCallFailure) in
-        let file = try File.create(path, mode: 0o644)
+        let file = try createPrivateFile(path)
         try graph.writeDocument { (piece: inout [UInt8]) throws(SystemCallFailure) in try file.write(piece) }
     }
 }

@@ -79,7 +79,7 @@ private func outputForm(_ options: SimulateOptions) -> ToolOutput.Form? {
 
 private func openOutput(_ path: String?) throws(SystemCallFailure) -> Int32 {
     guard let path, path != "-" else { return 1 }
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
+    let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o640)
     guard descriptor >= 0 else { throw .latest(path) }
     return descriptor
 }

@@ -1,3 +1,4 @@
+internal import CIB
 package import CommandSession
 internal import JSONText
 internal import ToolSupport
@@ -50,8 +51,9 @@ let configurationFileCommands = [
 ]
 
 private func exportConfiguration(_ session: Session, _ arguments: Arguments) throws {
-    let exported = ExportedConfiguration(try session.connection().document())
-    try writeFile(arguments.word(0) ?? "-", exported.text, session)
+    let document = try session.connection().document()
+    let exported = ExportedConfiguration(document)
+    try save(exported.text, of: document.configuration, to: arguments.word(0) ?? "-", session)
     if !exported.interventions.isEmpty {
         session.console.note("left out as operational state: " + exported.interventions.joined(separator: ", "))
     }

@@ -1,4 +1,6 @@
+internal import AccessControl
 internal import Basics
+internal import CIB
 internal import CRMSyntax
 internal import CommandSession
 internal import Glibc
@@ -17,13 +19,14 @@ func saveConfiguration(_ session: Session, _ arguments: Arguments) throws {
     let text =
         isXML && words.isEmpty
         ? draft.edited.withoutStatus.formatted() : ObjectText(try select(words, in: draft), draft, isXML, session).text
-    try writeFile(path, text, session)
+    try save(text, of: draft.configuration, to: path, session)
 }
 
-/// Writes text to a file, or prints it if `path` is `-`.
-func writeFile(_ path: String, _ text: String, _ session: Session) throws {
+/// Writes the text of a configuration to a file, or prints it if `path` is `-`.
+func save(_ text: String, of configuration: XMLElement, to path: String, _ session: Session) throws {
     if path == "-" { return session.console.write(text) }
     try requireNoNewerExport(at: path)
+    if !SecretValues.passwords(in: configuration).isEmpty { withdrawOthersAccess(to: path) }
     try writeFile(path, Array(text.utf8), mode: nil)
 }
 

@@ -78,6 +78,7 @@ final class ReportCollection {
         guard !inputs.isEmpty, (try? makeDirectory("\(destination)/pengine")) != nil else { return }
         for input in inputs.suffix(200) {
             guard var root = try? readXMLFile(input.path) else { continue }
+            redaction.learn(from: root)
             redaction.hide(in: &root)
             let name = input.path.split(separator: "/").last?.prefix { $0 != "." } ?? "input"
             write("pengine/\(name).xml", root.formatted())
@@ -98,8 +99,9 @@ final class ReportCollection {
     }
 
     private func takeSystem() {
+        // The arguments of a process can contain passwords.
         let script = """
-            uname -a; cat /etc/os-release; uptime; free -m; df -h; ip -s address; ip route; ps -eo pid,ni,stat,etime,rss,args
+            uname -a; cat /etc/os-release; uptime; free -m; df -h; ip -s address; ip route; ps -eo pid,ni,stat,etime,rss,comm
             dpkg-query -W lockstep corosync pacemaker resource-agents fence-agents libknet1 2>/dev/null ||
                 rpm -q lockstep corosync pacemaker pacemaker-cli resource-agents fence-agents-common libknet1 2>/dev/null
             """

@@ -12,8 +12,9 @@ package let reportCommand = Command(
           report --from 2h
           report -f "2026-12-23 20:00" -t "2026-12-23 21:00" web-was-down
         Data from other nodes is collected over SSH, with a warning for each node that cannot be reached. DEST is the
-        name of the archive or directory, without an extension. The report hides the cluster key, secrets, and values
-        whose names contain pass, pwd, secret, key, token, community, credential or psk.
+        name of the archive or directory, without an extension. The report hides the cluster key, secrets, the URLs of
+        alerts, the arguments of commands, and values whose names contain pass, pwd, secret, key, token, community,
+        credential or psk.
         """, options: reportOptions, words: [.file], run: makeReport)
 
 /// `crm_report`: the Pacemaker-compatible form of `report`.

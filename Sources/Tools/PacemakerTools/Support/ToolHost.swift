@@ -48,7 +48,7 @@ extension ToolHost {
     ) -> ToolHost {
         ToolHost(
             program: processArguments().first ?? "", console: .plain(),
-            save: { text, path in (try? File.write(Array(text.utf8), to: path)) != nil },
+            save: { text, path in (try? createPrivateFile(path).write(Array(text.utf8))) != nil },
             read: readDecompressedFile, clusterCIB: clusterCIB,
             clock: {
                 var now = time(nil)

@@ -27,6 +27,7 @@ struct SecretMask {
 
     func hides(_ name: String, _ value: String) -> Bool {
         names.contains(name) || SecretValues.isSensitive(name) || redaction.text(value) != value
+            || CommandSecrets.isCommand(name) && !CommandSecrets.passwords(in: value).isEmpty
     }
 
     /// Returns an object in crm shell syntax.
@@ -64,11 +65,16 @@ struct SecretMask {
     }
 
     /// Masks the secrets in a subtree. One that differs from its `previous` value is marked, so that a diff shows it.
-    private func hide(in element: inout XMLElement, previous: [String?: String]) {
-        if let value = element["value"], value != Secret.placeholder, hides(element["name"] ?? "", value) {
+    private func hide(in element: inout XMLElement, previous: [String?: String], isInAlert: Bool = false) {
+        let isInAlert = isInAlert || element.name == "alert"
+        if let value = element["value"], value != Secret.placeholder,
+            hides(element["name"] ?? "", value) || isInAlert && SecretValues.isWebURL(value)
+        {
             element["value"] = previous[element.id, default: value] == value ? "******" : "****** (changed)"
         }
         if let text = element["description"] { element["description"] = redaction.text(text) }
-        for index in element.children.indices { hide(in: &element.children[index], previous: previous) }
+        for index in element.children.indices {
+            hide(in: &element.children[index], previous: previous, isInAlert: isInAlert)
+        }
     }
 }

@@ -27,6 +27,35 @@ import XMLTree
         #expect(hidden.hasSuffix("******") && !hidden.contains("herring"))
     }
 
+    @Test func urlsOfAlertsAndArgumentsOfCommandsAreRedacted() throws {
+        let url = "https://chat.example.com/services/T0/herring"
+        var root = try XMLElement(
+            parsing: """
+                <configuration><resources><instance_attributes>
+                <nvpair name="command" value="DB=herring shop"/><nvpair name="monitor_command" value="probe 'herring'"/>
+                <nvpair name="health-check" value="http://localhost/up?auth=herring"/><nvpair name="cmd" value="shop"/>
+                </instance_attributes></resources><alerts><alert><recipient value="\(url)"/></alert></alerts></configuration>
+                """)
+        var redaction = Redaction()
+        redaction.learn(from: root)
+        redaction.hide(in: &root)
+        var values: [String] = []
+        root.forEachDescendant { if let value = $0["value"] { values.append(value) } }
+        #expect(values == ["******", "probe ******", "http://localhost/up?******", "shop", "******"])
+        let log = "+ to \"\(url)\"\nPOST /services/T0/herring\n+ params monitor_command=\"probe \\'herring\\'\""
+        #expect(!redaction.text(log).contains("herring"))
+    }
+
+    @Test(arguments: [
+        "DB_PASSWORD='red herring' shop", "shop --keyspace main --password \"red herring\"",
+        "shop --api-key='red herring'",
+        "/usr/bin/redis-cli -p 6379 -a 'red herring' ping", "mysqladmin -p'red herring' ping",
+        "curl -u 'me:red herring' localhost", "mkdir -p cache; shop --password-file /etc/x --token='red herring'",
+    ])
+    func onlyThePasswordOfACommandIsRecognized(command: String) {
+        #expect(CommandSecrets.passwords(in: command) == ["red herring"])
+    }
+
     @Test func textWithoutSecretsIsUnchanged() throws {
         var redaction = Redaction()
         redaction.learn(from: try XMLElement(parsing: #"<nvpair name="passive" value="true"/>"#))
