@@ -57,10 +57,17 @@ def test_each_incident_sends_one_message_whichever_node_fails(pair):
     expect(1, "app failed on n2", "app runs on n2. It was down for", "ready für = all")
     eventually(lambda: "delivered" not in status(n1) and "alert" not in status(n1), "the warnings to end")
 
+    # The messages below must pass one that is refused for good.
+    pair.configure("primitive poison ocf:pacemaker:Dummy\nlocation poison-home poison inf: n1")
+    n1.sh("crm_resource --wait; crm_resource --fail --resource poison --node n1")
+    eventually(lambda: all(text in status(n1) for text in ("HTTP status 400", "SMTP status 554")), "the refusals")
+    n1.sh("crm --wait resource stop poison; crm configure delete poison")
+
     # The receivers are behind the cable that is pulled.
     run("ip", "link", "set", pair.network.port("n2", CLIENTS), "down")
     expect(2, "n2 lost the network link of vip", "app runs on n1")
     run("ip", "link", "set", pair.network.port("n2", CLIENTS), "up")
+    eventually(lambda: n2.sh("crm notify list").count("refused: ") == 2, "the refused messages to be given up")
 
     assert n1.status().find("summary/current_dc").get("name") == "n1"
     n1.waits_in_firmware = True

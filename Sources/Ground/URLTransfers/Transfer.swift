@@ -3,6 +3,8 @@ internal import CCurl
 /// The reason why a transfer did not complete, such as a refused connection or an invalid certificate.
 package struct TransferFailure: Error, Sendable, CustomStringConvertible {
     package let description: String
+    /// The last status with which the server has answered, or 0.
+    package var status = 0
 }
 
 /// One use of a libcurl handle. It owns the memory that the handle points to.
@@ -84,7 +86,9 @@ final class Transfer {
     func response(after result: CURLcode) throws(TransferFailure) -> (status: Int, body: [UInt8]) {
         guard result == CURLE_OK || (result == CURLE_WRITE_ERROR && received.count == Self.responseLimit) else {
             let text = explanation.pointee == 0 ? curl_easy_strerror(result) : UnsafePointer(explanation)
-            throw TransferFailure(description: text.map { String(cString: $0) } ?? "error \(result.rawValue)")
+            throw TransferFailure(
+                description: text.map { String(cString: $0) } ?? "error \(result.rawValue)",
+                status: lockstep_curl_number(handle, CURLINFO_RESPONSE_CODE))
         }
         return (lockstep_curl_number(handle, CURLINFO_RESPONSE_CODE), received)
     }

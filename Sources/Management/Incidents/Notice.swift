@@ -5,7 +5,6 @@ package import JSONText
 package struct Notice: Sendable, Equatable {
     /// Chat services limit the length of a message, so the text lists only this many failures and resources.
     private static let lineLimit = 15
-    private static let timeFormat = "%Y-%m-%dT%H:%M:%S%z"
 
     package let id: String
     /// The message in one line.
@@ -19,10 +18,16 @@ package struct Notice: Sendable, Equatable {
         subject = Self.subject("Test message from \(node)", in: clusterName)
         json = .object([
             "id": .string(id), "incident": .string(id), "state": .string("test"), "cluster": .string(clusterName),
-            "began": .string(clock.text(format: Self.timeFormat)), "subject": .string(subject),
+            "began": .string(Self.timestamp(clock)), "subject": .string(subject),
             "text": .string("\(subject)\n\nMessages about incidents will arrive in the same way."),
             "failures": .array([]), "resources": .array([]),
         ])
+    }
+
+    /// Formats a time as in RFC 3339, whose offset has a colon.
+    private static func timestamp(_ clock: CivilClock) -> String {
+        let text = clock.text(format: "%Y-%m-%dT%H:%M:%S%z")
+        return "\(text.dropLast(2)):\(text.suffix(2))"
     }
 
     init(id: String, about incident: Incident, state: IncidentState, in context: IncidentContext) {
@@ -61,7 +66,7 @@ package struct Notice: Sendable, Equatable {
         json = .object([
             "id": .string(id), "incident": .string(incident.id ?? id),
             "state": .string(isWarning ? "warning" : state.rawValue),
-            "cluster": .string(context.clusterName), "began": .string(began.text(format: Self.timeFormat)),
+            "cluster": .string(context.clusterName), "began": .string(Self.timestamp(began)),
             "subject": .string(subject), "text": .string(paragraphs.filter { !$0.isEmpty }.joined(separator: "\n\n")),
             "failures": .array(zip(incident.failures, outputs).map { $0.json(output: $1) }),
             "resources": .array(impacts.map(\.json)),

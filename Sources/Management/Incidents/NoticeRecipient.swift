@@ -4,6 +4,8 @@ package import JSONText
 package struct NoticeRecipient: Sendable, Equatable {
     /// Stands in an `alert` instead of the path of an agent. Other software finds no such file, and only logs that.
     package static let path = "lockstep:notify"
+    /// The exit status of a delivery that the server has refused for good.
+    package static let refusalStatus: Int32 = 65
 
     /// The ID of the `alert`, which also owns the secrets.
     package let alert: String

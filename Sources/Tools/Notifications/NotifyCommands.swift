@@ -5,8 +5,10 @@ internal import CIB
 internal import CIBReading
 internal import CRMSyntax
 package import CommandSession
+internal import CorosyncConf
 internal import Incidents
 internal import NodeTasks
+internal import StateStorage
 internal import ToolSupport
 internal import XMLTree
 
@@ -19,14 +21,15 @@ package let notifyLevel = CommandLevel(
             usage: ["URL", "mailto:ADDRESS... --server URL", "--secret-url"],
             details: """
                 One message says what failed, why, where it runs now and how long it was down. Planned moves and stops send
-                nothing. A webhook receives JSON, whose field "text" suits Slack and Mattermost. Passwords and secret URLs
-                are prompted for or read from standard input, and are kept out of the CIB.
+                nothing. A webhook receives JSON, whose field "text" suits Slack and Mattermost. Its URL and a mail
+                server's password are stored as secrets, outside the CIB.
                   notify add https://hooks.example.com/cluster
                   notify add mailto:ops@example.com --server smtp://mail.example.com
                 """,
             options: [
                 CommandOption("id", value: "ID", "The name of the notification; replaces one with this name"),
-                CommandOption("secret-url", "Ask for the URL of the webhook, and store it as a secret"),
+                CommandOption(
+                    "secret-url", "Ask for the URL, to keep it out of the shell's history and the process list"),
                 CommandOption("server", value: "URL", "The mail server: smtp://HOST[:PORT] or smtps://HOST[:PORT]"),
                 CommandOption("from", value: "ADDRESS", "The sender of the mail (default: the recipient)"),
                 CommandOption("login", value: "USER", "Log in to the mail server, and ask for the password"),
@@ -73,6 +76,14 @@ extension NoticeRecipient {
         let authority = address.split(whereSeparator: "/?#".contains).dropFirst().first ?? ""
         return String(authority.split(separator: "@").last ?? "")
     }
+
+    /// The recipient with its URL in place of the placeholder, if this user may read the secrets.
+    func revealed(_ session: Session) -> NoticeRecipient {
+        guard address == Secret.placeholder else { return self }
+        let secrets = SecretDirectory(path: NodeDirectory(root: session.root).secrets)
+        let url = secrets.value(of: NotificationSecret.url.rawValue, ofResource: alert)
+        return NoticeRecipient(alert: alert, address: url ?? address, parameters: parameters)
+    }
 }
 
 private func addNotification(_ session: Session, _ arguments: Arguments) throws {
@@ -90,10 +101,14 @@ private func addNotification(_ session: Session, _ arguments: Arguments) throws 
         NoticeRecipient(alert: id, address: $0, parameters: parameters)
     }
     for recipient in recipients { try check(recipient, in: draft, session) }
+    let url = addresses.first { !$0.hasPrefix("mailto:") && $0 != Secret.placeholder }
+    guard url == nil || addresses.count == 1 else {
+        throw CommandFailure.usage("notify add: a notification has one URL", advice: "Run the command once for each.")
+    }
     let attributes = parameters.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
     let statement = try parseStatement(
         ["alert", id, NoticeRecipient.path] + (attributes.isEmpty ? [] : ["attributes"] + attributes)
-            + recipients.flatMap { ["to", $0.address] })
+            + recipients.flatMap { ["to", $0.mailbox == nil ? Secret.placeholder : $0.address] })
     let isReplacement = draft.reader.notifications.contains { $0.id == id }
     let change = { (draft: inout ConfigurationDraft) throws(CommandFailure) in
         try draft.add(statement, isReplacement ? .replace : .refuse)
@@ -102,7 +117,9 @@ private func addNotification(_ session: Session, _ arguments: Arguments) throws 
     var trial = draft
     try change(&trial)
     // If one value is refused, the others must stay as they are too.
-    let secrets = try trial.reader.secrets(of: id).map { (name: $0, value: try ask(for: $0, of: id, session)) }
+    let secrets = try trial.reader.secrets(of: id).map {
+        (name: $0, value: try secret($0, of: id, given: url, session))
+    }
     for (name, value) in secrets {
         try session.connection().perform(.setSecret(resource: id, parameter: name.rawValue, value: value))
     }
@@ -126,23 +143,24 @@ private func check(_ recipient: NoticeRecipient, in draft: ConfigurationDraft, _
             "notify add: \(problem)", advice: "For the options, run: \(session.programName) help notify add")
     }
     guard recipient.address != Secret.placeholder else { return }
-    if recipient.mailbox == nil, recipient.address.split(separator: "/").dropFirst().first?.contains("@") == true {
-        throw CommandFailure.usage(
-            "notify add: the URL contains a login, which would be readable in the CIB",
-            advice: "To store the URL as a secret, run: \(session.programName) notify add --secret-url")
-    }
     let others = draft.reader.notifications.filter { $0.id != recipient.alert }.flatMap(draft.reader.noticeRecipients)
-    if let other = others.first(where: { $0.address == recipient.address }) {
+    if let other = others.first(where: { $0.revealed(session).address == recipient.address }) {
         throw CommandFailure(
             .exists, "the notification \(other.alert) already has this recipient",
             advice: "To replace it, add: --id \(other.alert)")
     }
 }
 
-private func ask(for name: NotificationSecret, of id: String, _ session: Session) throws(CommandFailure) -> String {
+/// Returns the value to store, and asks for it unless it was given on the command line.
+private func secret(_ name: NotificationSecret, of id: String, given: String?, _ session: Session)
+    throws(CommandFailure) -> String
+{
     try session.requireCluster(for: "storing a secret")
     try session.options.refuseConfirmWithin(of: "changes to secrets")
-    let typed = try session.console.readSecret(prompt: name == .url ? "URL: " : "Password: ") ?? ""
+    let typed =
+        if let given { given } else {
+            try session.console.readSecret(prompt: name == .url ? "URL: " : "Password: ") ?? ""
+        }
     let value = name == .url ? trimmed(typed) : typed
     try requireStorableSecret(value, named: "notify add: the \(name.rawValue)", session)
     let webhook = NoticeRecipient(alert: id, address: value, parameters: [:])
@@ -167,15 +185,19 @@ private func listNotifications(_ session: Session, _ arguments: Arguments) throw
     if draft.reader.notifications.isEmpty {
         return session.console.print("No notifications. To add one, run: \(session.programName) notify add URL")
     }
-    let findings = try session.connection().activity()?.findings(.alertFailed) ?? []
+    let activity = try session.connection().activity()
+    let (findings, refusals) = (activity?.findings(.alertFailed) ?? [], activity?.findings(.messageRefused) ?? [])
     for alert in draft.reader.notifications {
         for recipient in draft.reader.noticeRecipients(of: alert) {
-            let address = recipient.address == Secret.placeholder ? recipient.shortName : recipient.address
+            let address = recipient.mailbox == nil ? recipient.revealed(session).shortName : recipient.address
             let server = recipient.parameters["server"].map { " through \($0)" } ?? ""
             session.console.print("\(recipient.alert): \(address)\(server)")
         }
         for finding in findings where finding.subject == alert.id {
             session.console.print("  cannot be delivered from \(finding.node): \(finding.detail)")
+        }
+        for refusal in refusals.filter({ $0.subject == alert.id }).map(\.detail).uniqued {
+            session.console.print("  refused: \(refusal)")
         }
     }
 }

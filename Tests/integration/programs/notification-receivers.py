@@ -1,6 +1,7 @@
 """An HTTP server, and an SMTP server that requires STARTTLS and a login: notification-receivers.py ADDRESS DIRECTORY
 
 They append each message as JSON to the files "hook" and "mail". The HTTP server answers 503 while the file "refuse" exists.
+Both refuse a message for good that contains "poison".
 """
 import email
 import email.policy
@@ -25,6 +26,8 @@ def record(way, message):
 class Hook(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         message = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if "poison" in message["text"]:
+            return self.send_error(400)
         is_accepted = self.path == "/token" and not os.path.exists(f"{directory}/refuse")
         if is_accepted:
             record("hook", message)
@@ -38,6 +41,8 @@ class Hook(http.server.BaseHTTPRequestHandler):
 class Mail:
     async def handle_DATA(self, server, session, envelope):
         message = email.message_from_bytes(envelope.content, policy=email.policy.default)
+        if "poison" in message.get_content():
+            return "554 Rejected"
         record("mail", {"subject": message["subject"], "text": message.get_content().replace("\r\n", "\n")})
         return "250 OK"
 

@@ -45,6 +45,8 @@ package struct NodeFinding: Sendable, Equatable {
         package static let addressAnswers = Kind(rawValue: "address_answers")
         /// The subject is an alert, and the detail says how it failed.
         package static let alertFailed = Kind(rawValue: "alert_failed")
+        /// The subject is a notification whose server has refused a message for good. The detail names the message and the reason.
+        package static let messageRefused = Kind(rawValue: "message_refused")
         /// The certificate of the node's web UI needs attention. The subject is empty, and the detail includes the remedy.
         package static let webCertificate = Kind(rawValue: "web_certificate")
     }

@@ -101,8 +101,9 @@ struct Alerts: Sendable {
     /// Publishes the first problem of each failing alert, unless nothing has changed since the last call.
     mutating func changedFindings() -> [ComponentEffect] {
         let problems = failures.map { ($0.subscription.alert, "\($0.subscription.path) \($0.problem)") }
-        let present = Dictionary(problems + notifications.problems.map { ($0.alert, $0.text) }, uniquingKeysWith: min)
+        let failing = Dictionary(problems + notifications.problems.map { ($0.alert, $0.text) }, uniquingKeysWith: min)
             .sorted { $0.key < $1.key }.map { NodeFinding(subject: $0.key, kind: .alertFailed, detail: $0.value) }
+        let present = failing + notifications.refusals
         guard present != findings else { return [] }
         findings = present
         return [.findings(.alerts, present)]

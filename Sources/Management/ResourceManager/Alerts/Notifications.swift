@@ -15,6 +15,7 @@ struct Notifications: Sendable {
         case reported(ActionReport)
         case delivered(NotificationStep, from: GroupMember)
         case attributeSet(NodeAttributeChange)
+        case secretChanged(alert: String)
         case groupChanged
         case agentFinished(AgentRunID, AgentOutcome)
         case timerFired
@@ -47,6 +48,15 @@ struct Notifications: Sendable {
         }
     }
 
+    /// The messages that this node has recently given up, because their server refused them.
+    var refusals: [NodeFinding] {
+        channels.sorted { $0.key < $1.key }.compactMap { _, channel in
+            channel.outbox.refused.map {
+                NodeFinding(subject: channel.subscription.alert, kind: .messageRefused, detail: $0.text)
+            }
+        }
+    }
+
     mutating func receive(_ input: Input, in surroundings: IncidentObserver.Surroundings) -> [ComponentEffect] {
         let cluster = surroundings.cluster
         var effects: [ComponentEffect] = []
@@ -56,6 +66,10 @@ struct Notifications: Sendable {
         case .reported(let report): observer?.observe(report, in: surroundings)
         case .attributeSet(let change): observer?.observe(change, in: surroundings)
         case .delivered(let step, let sender): effects = apply(step, from: sender, in: surroundings)
+        case .secretChanged(let alert):
+            for (key, channel) in channels where channel.subscription.alert == alert {
+                channels[key]?.outbox.forgetFailures()
+            }
         case .groupChanged:
             for index in steps.indices { steps[index].isSent = false }
             // The steps wait for the next view, whose members are not known yet.
@@ -63,6 +77,7 @@ struct Notifications: Sendable {
         case .agentFinished(let run, let outcome): effects = finish(run, outcome, in: cluster)
         case .timerFired:
             timer = nil
+            for key in channels.keys { channels[key]?.outbox.forgetOldRefusal(at: cluster.now) }
             propose(in: surroundings)
         }
         if cluster.isSettled, cluster.phase != .departing {
@@ -147,6 +162,7 @@ struct Notifications: Sendable {
     private mutating func arm(in cluster: ClusterView) -> [ComponentEffect] {
         let soon = cluster.now + .milliseconds(250)
         var times = channels.values.compactMap { $0.outbox.next.map { max($0.at, soon) } }
+        times += channels.values.compactMap { $0.outbox.refused.map { max($0.until, soon) } }
         if let interval = observer?.reviewInterval { times.append(cluster.now + interval) }
         // Nothing else reports that the membership has settled.
         if !cluster.isSettled, !steps.isEmpty || channels.values.contains(where: { !$0.outbox.isEmpty }) {
@@ -186,7 +202,13 @@ struct Notifications: Sendable {
             outcome.exitReason.isEmpty
             ? "the lockstep program \(outcome.alertProblem(timeout: subscription.timeout) ?? "was terminated")"
             : String(outcome.exitReason.prefix(500))
-        channels[key]?.outbox.backOff(because: problem, at: cluster.now)
+        if outcome.ending != .exited(NoticeRecipient.refusalStatus) {
+            channels[key]?.outbox.backOff(because: problem, at: cluster.now)
+        } else if let notice = channels[key]?.outbox.refuse(id, because: problem, at: cluster.now) {
+            return [
+                .log(.error, "alert \(subscription.alert): giving up on the message \"\(notice.subject)\": \(problem)")
+            ]
+        }
         return [
             .log(.warning, "alert \(subscription.alert): cannot deliver the message \(id) (will retry): \(problem)")
         ]

@@ -2,6 +2,7 @@ internal import APIMessages
 internal import Agents
 internal import Basics
 internal import Glibc
+internal import Incidents
 internal import JSONText
 internal import Linux
 package import NodeSupport
@@ -30,7 +31,7 @@ package func runUnattendedCommand(_ words: [String], environment: [String: Strin
         }
     } catch {
         printExitReason((error as? CommandFailure)?.message ?? "\(error)")
-        return 1
+        return error is NoticeRefusal ? NoticeRecipient.refusalStatus : 1
     }
     return 0
 }

@@ -29,6 +29,11 @@ private func leaveRoot() {
 /// The names under which the secrets of a notification are stored.
 package enum NotificationSecret: String { case url, password }
 
+/// A server's answer that it will not accept a message as it is, however often that is sent.
+struct NoticeRefusal: Error, CustomStringConvertible {
+    let description: String
+}
+
 private struct Delivery {
     private let recipient: NoticeRecipient
     private let timeout: Duration
@@ -51,7 +56,7 @@ private struct Delivery {
         }
     }
 
-    func send(_ notice: JSON, at now: WallTime) throws(CommandFailure) {
+    func send(_ notice: JSON, at now: WallTime) throws {
         let status: Int
         do throws(TransferFailure) {
             if let mailbox = recipient.mailbox { return try mail(notice, to: mailbox, at: now) }
@@ -61,12 +66,17 @@ private struct Delivery {
             transfer.body = Array(notice.text.utf8)
             status = try transfer.perform().status
         } catch {
-            throw CommandFailure(.unavailable, SecretValues([address, password ?? ""]).masking(error.description))
+            let problem = SecretValues([address, password ?? ""]).masking(error.description)
+            // RFC 5321, section 4.2.1.
+            guard recipient.mailbox != nil, error.status >= 500 else { throw CommandFailure(.unavailable, problem) }
+            throw NoticeRefusal(description: "the server answered with SMTP status \(error.status): \(problem)")
         }
+        if (200..<300).contains(status) { return }
         // The body is not shown, because users who may read the status could otherwise read any internal page.
-        if !(200..<300).contains(status) {
-            throw CommandFailure(.unavailable, "the server answered with HTTP status \(status)")
-        }
+        let problem = "the server answered with HTTP status \(status)"
+        // These three ask for another attempt: Request Timeout, Too Early and Too Many Requests.
+        if status >= 500 || [408, 425, 429].contains(status) { throw CommandFailure(.unavailable, problem) }
+        throw NoticeRefusal(description: problem)
     }
 
     private func mail(_ notice: JSON, to mailbox: String, at now: WallTime) throws(TransferFailure) {

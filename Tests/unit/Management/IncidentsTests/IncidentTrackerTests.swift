@@ -266,6 +266,48 @@ private final class Timeline {
         #expect(granted.map { $0 != nil } == [true, false, true, true, false])
     }
 
+    /// Makes all attempts that are due at once, and returns the times in the IDs of the messages that arrive.
+    private func send(_ outbox: inout Outbox, refusing refused: [Int]) -> [String] {
+        var arrived: [String] = []
+        while let next = outbox.next, next.at == .origin, outbox.claim(next.id, by: first) != nil {
+            let isDelivered = !refused.contains { notice($0).id == next.id }
+            if isDelivered {
+                arrived.append(String(next.id.prefix(1)))
+            } else {
+                _ = outbox.refuse(next.id, because: "400", at: .origin)
+            }
+            outbox.finish(next.id, isDelivered: isDelivered)
+        }
+        return arrived
+    }
+
+    @Test func refusedMessageHoldsBackNoOtherAndIsReportedForADay() {
+        var outbox = Outbox()
+        _ = outbox.add(notice(1), at: .origin)
+        var arrived = send(&outbox, refusing: [1])
+        #expect(arrived.isEmpty && outbox.problem == "400")
+        _ = outbox.add(notice(2), at: .origin)
+        arrived = send(&outbox, refusing: [1])
+        #expect(arrived == ["2"] && outbox.isEmpty && outbox.problem == nil)
+        outbox.forgetOldRefusal(at: .origin + .seconds(86399))
+        #expect(outbox.refused?.text == "\"\(notice(1).subject)\" (400)")
+        outbox.forgetOldRefusal(at: .origin + .seconds(86400))
+        #expect(outbox.refused?.text == nil)
+    }
+
+    @Test func messagesThatWereAllRefusedArriveInOrderOnceTheServerAcceptsThem() {
+        var outbox = Outbox()
+        for number in 1...2 { _ = outbox.add(notice(number), at: .origin) }
+        var arrived = send(&outbox, refusing: [1, 2])
+        _ = outbox.add(notice(3), at: .origin)
+        arrived += send(&outbox, refusing: [])
+        #expect(arrived == ["1", "2", "3"] && outbox.refused?.text == nil)
+    }
+
+    @Test func beginningIsWrittenAsInRFC3339() {
+        #expect(notice(1).json["began"]?.string == "1970-01-01T00:00:01+00:00")
+    }
+
     @Test func queueAndBackoffAreBounded() {
         var outbox = Outbox()
         var dropped: [Notice] = []
