@@ -341,7 +341,7 @@ paths:
       responses: { default: { $ref: "#/components/responses/DoneOrError" } }
   /v1/cluster/key:
     post:
-      summary: Replace the cluster key on all members atomically (root and `hacluster` only)
+      summary: Add or replace the cluster key on all members atomically (root and `hacluster` only)
       requestBody:
         required: true
         content:
@@ -672,6 +672,7 @@ components:
         quorate: { type: boolean }
         waits_for_all: { type: boolean, description: Whether the partition has no quorum because it has not yet seen all nodes at the same time (wait_for_all) }
         lacks_device_votes: { type: boolean, description: Whether a quorum device is configured but is not voting for this partition }
+        lacks_key: { type: boolean, description: Whether the node sends its packets without a cluster key }
         disk_failures: { $ref: "#/components/schemas/DiskFailures" }
         durable: { type: boolean, description: Whether a configuration change would be durable now; absent while the node is joining }
         unreadable: { type: array, items: { type: string }, description: The nodes that are using a different cluster key }
@@ -695,7 +696,7 @@ components:
               properties:
                 subject: { type: string, description: The ID of a primitive or alert }
                 kind:
-                  enum: [unit_missing, unit_enabled, unit_generated_for_boot, not_ready, not_validated, file, link_down, output, health_check_ignored, health_check_never_passed, recovery_delayed, left_running, obstacle, fingerprint, large_files, alert_failed, web_certificate]
+                  enum: [unit_missing, unit_enabled, unit_generated_for_boot, not_ready, not_validated, file, link_down, output, health_check_ignored, health_check_never_passed, recovery_delayed, left_running, obstacle, fingerprint, large_files, alert_failed, message_refused, web_certificate]
                 detail: { type: string }
         pacemaker_nodes:
           type: array

@@ -38,6 +38,8 @@ struct Frame: Equatable {
     }
 
     private static let releaseLimit = 32
+    /// Precedes the public key of a greeting, and stands for the algorithms.
+    private static let keyMark: UInt8 = 1
 
     /// The membership view in which the frame was sent. A receiver that is in a different view ignores the frame.
     var view: GroupView.ID
@@ -56,6 +58,7 @@ struct Frame: Equatable {
             writer.write(greeting.versions.upperBound)
             writer.write(greeting.seniority)
             writer.write(Self.printable(greeting.release))
+            if let key = greeting.publicKey { return writer.bytes + [Self.keyMark] + key }
         case .heartbeat: begin(.heartbeat)
         case .exclusion(let exclusion):
             begin(.exclusion)
@@ -89,7 +92,11 @@ extension Frame {
             guard lowest <= highest else { throw reader.failure("the version range \(lowest) to \(highest) is empty") }
             let seniority = try reader.read(UInt64.self)
             let release = Self.printable(try reader.readText())
-            content = .greeting(Greeting(versions: lowest...highest, seniority: seniority, release: release))
+            let key = reader.take(1)?.first == Self.keyMark ? reader.take(ViewEncryption.keySize) : nil
+            content = .greeting(
+                Greeting(
+                    versions: lowest...highest, seniority: seniority, release: release, publicKey: key.map { Array($0) }
+                ))
         case .heartbeat: content = .heartbeat
         case .exclusion:
             let member = GroupMember(node: NodeID(try reader.read()), processID: try reader.read())

@@ -10,6 +10,7 @@ package import Basics
 ///   it.
 /// - At the start of each view, the members exchange ``Greeting`` frames to agree on a protocol version. Messages are
 ///   queued until then.
+/// - If all members have a ``GroupCryptography``, every message is encrypted. A private message is never sent in clear.
 /// - A member is excluded if it has no version in common with the others, stops sending, or sends a message that cannot
 ///   be decoded. The others continue in a view without it. The excluded member must end its process.
 ///
@@ -39,9 +40,14 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     package private(set) var version: ProtocolVersion?
     /// The latest exclusion of each node. An entry is removed when its node is admitted again.
     package private(set) var exclusions: [NodeID: Exclusion] = [:]
+    /// Whether the messaging layer encrypts its packets.
+    package var areLinksEncrypted = true
 
     private let member: GroupMember
     private let settings: ReplicationSettings
+    private let cryptography: (any GroupCryptography)?
+    private var encryption: ViewEncryption?
+    private var viewCount: UInt64 = 0
     private var views = ViewSequence()
     private var greetings = MemberReports<Greeting>()
     private var outbox = Outbox<Message>()
@@ -53,11 +59,15 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     /// decode a message.
     private var hasRejected = false
 
-    package init(member: GroupMember, settings: ReplicationSettings) {
+    package init(member: GroupMember, settings: ReplicationSettings, cryptography: (any GroupCryptography)? = nil) {
         self.member = member
         self.settings = settings
+        self.cryptography = cryptography
         detector = SilenceDetector(timeout: settings.memberTimeout)
     }
+
+    /// Whether only members can read what is sent in the current view.
+    package var isConfidential: Bool { areLinksEncrypted || encryption?.isActive == true }
 
     /// Returns whether any of this member's undelivered messages satisfies a condition.
     package func hasUndelivered(where predicate: (Message) -> Bool) -> Bool { outbox.contains(where: predicate) }
@@ -83,7 +93,9 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
     private mutating func flush() -> [Effect] {
         guard let version else { return [] }
         invariant(view != nil, "messages are sent outside a view")
-        let (fragments, failures) = outbox.flush(version: version, settings: settings)
+        let isConfidential = isConfidential
+        let (fragments, failures) = outbox.flush(
+            version: version, settings: settings, encryption: &encryption, isConfidential: isConfidential)
         // Failures come last: the caller may react by sending, and that must not overtake these fragments.
         return fragments.flatMap { multicast(.fragment($0)) } + failures.map { .undelivered($0, $1) }
     }
@@ -120,7 +132,11 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
         reassembly = Reassembly()
         detector.watch(next?.members.filter { $0 != member } ?? [])
         let seniority = servingSince.map { UInt64(clamping: (now - $0).nanoseconds / 1_000_000) + 1 } ?? 0
-        let greeting = Greeting(versions: settings.versions, seniority: seniority, release: settings.release)
+        encryption = cryptography.flatMap { ViewEncryption($0, of: member, viewCount: viewCount) }
+        viewCount += 1
+        let greeting = Greeting(
+            versions: settings.versions, seniority: seniority, release: settings.release,
+            publicKey: encryption?.publicKey)
         let dropped = outbox.viewEnded().map { Effect.undelivered($0, .viewEnded) }
         return multicast(.greeting(greeting)) + armHeartbeat() + [.viewChanged(next)] + dropped
     }
@@ -197,6 +213,7 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
             let negotiation = VersionNegotiation(greetings.all)
             guard negotiation.refused.isEmpty else { return exclude(negotiation.refused, from: view, at: now) }
             version = negotiation.version
+            encryption?.begin(greetings.all)
             for admitted in view.members { exclusions[admitted.node] = nil }
             return flush()
         case .heartbeat:
@@ -217,7 +234,9 @@ package struct GroupChannel<Message: ReplicatedMessage>: Sendable {
             throw DecodingFailure(message: "protocol version \(fragment.version) was not agreed on", offset: 0)
         }
         if sender == member { return fragment.isLast ? outbox.takeDelivered() : nil }
-        guard let bytes = try reassembly.add(fragment, from: sender, limit: settings.messageLimit) else { return nil }
+        let limit = settings.messageLimit + (encryption?.overhead ?? 0)
+        guard var bytes = try reassembly.add(fragment, from: sender, limit: limit) else { return nil }
+        if encryption?.isActive == true, let opened = try encryption?.open(bytes, from: sender) { bytes = opened[...] }
         return try Message(decoding: bytes, version: fragment.version)
     }
 }

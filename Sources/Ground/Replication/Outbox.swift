@@ -25,8 +25,10 @@ struct Outbox<Message: ReplicatedMessage>: Sendable {
     /// Each message is decoded again as a check before it is sent. Otherwise a client could make this member send a
     /// message that the others cannot decode, and they would exclude this member. The check costs no extra time,
     /// because this member later delivers the decoded copy to itself.
+    ///
+    /// - Parameter isConfidential: Whether only members can read what is sent. If not, private messages fail.
     mutating func flush(
-        version: ProtocolVersion, settings: ReplicationSettings
+        version: ProtocolVersion, settings: ReplicationSettings, encryption: inout ViewEncryption?, isConfidential: Bool
     ) -> (fragments: [Frame.Fragment], failures: [(Message, SendFailure)]) {
         var fragments: [Frame.Fragment] = []
         var failures: [(Message, SendFailure)] = []
@@ -34,14 +36,27 @@ struct Outbox<Message: ReplicatedMessage>: Sendable {
             waiting = waiting.filter { $0.lifetime == .state } + waiting.filter { $0.lifetime != .state }
         }
         for message in waiting {
+            guard isConfidential || !message.isPrivate else {
+                failures.append((message, .unencrypted))
+                continue
+            }
             var writer = ByteWriter()
             message.write(to: &writer, version: version)
-            let bytes = writer.bytes
-            guard bytes.count <= settings.messageLimit, let size = UInt32(exactly: bytes.count) else {
+            var bytes = writer.bytes
+            guard bytes.count <= settings.messageLimit, bytes.count <= Int32.max else {
                 failures.append((message, .tooLarge(size: bytes.count, limit: settings.messageLimit)))
                 continue
             }
-            do { inFlight.append(try Message(decoding: bytes[...], version: version)) } catch {
+            do throws(DecodingFailure) {
+                let decoded = try Message(decoding: bytes[...], version: version)
+                if encryption?.isActive == true {
+                    guard let sealed = encryption?.seal(bytes) else {
+                        throw DecodingFailure(message: "it cannot be encrypted", offset: 0)
+                    }
+                    bytes = sealed
+                }
+                inFlight.append(decoded)
+            } catch {
                 failures.append((message, .unreadable(error)))
                 continue
             }
@@ -49,7 +64,7 @@ struct Outbox<Message: ReplicatedMessage>: Sendable {
             for offset in stride(from: 0, to: max(bytes.count, 1), by: step) {
                 fragments.append(
                     Frame.Fragment(
-                        version: version, offset: UInt32(offset), messageSize: size,
+                        version: version, offset: UInt32(offset), messageSize: UInt32(bytes.count),
                         bytes: bytes[offset..<min(offset + step, bytes.count)]))
             }
         }

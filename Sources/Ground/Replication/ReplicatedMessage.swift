@@ -7,6 +7,8 @@ package typealias ProtocolVersion = UInt16
 /// A message that a service sends to all its members through a ``GroupChannel``.
 package protocol ReplicatedMessage: Sendable {
     var lifetime: MessageLifetime { get }
+    /// Whether the message must rather fail than cross the network unencrypted.
+    var isPrivate: Bool { get }
 
     /// Encodes the message in the version that the members agreed on.
     func write(to writer: inout ByteWriter, version: ProtocolVersion)
@@ -15,6 +17,10 @@ package protocol ReplicatedMessage: Sendable {
     ///
     /// - Throws: `DecodingFailure` for any other bytes.
     init(from reader: inout ByteReader, version: ProtocolVersion) throws(DecodingFailure)
+}
+
+extension ReplicatedMessage {
+    package var isPrivate: Bool { false }
 }
 
 /// What happens to a message if the membership (the ``GroupView``) changes before the message is delivered.
@@ -37,12 +43,17 @@ package enum SendFailure: Error, Sendable, Equatable, CustomStringConvertible {
     case tooLarge(size: Int, limit: Int)
     /// The sender could not decode its own encoding, so no other member could either.
     case unreadable(DecodingFailure)
+    /// The message is private, but neither the links nor the channel encrypt it.
+    case unencrypted
 
     package var description: String {
         switch self {
         case .viewEnded: "the cluster membership changed before it was delivered"
         case .tooLarge(let size, let limit): "its size is \(size) bytes, and the limit is \(limit) bytes"
         case .unreadable(let failure): "other nodes would not be able to read it: \(failure.message)"
+        case .unencrypted:
+            "it would cross the network unencrypted, because the cluster has no key and not all nodes run Lockstep 1.2.0 "
+                + "or later. Upgrade them first"
         }
     }
 }

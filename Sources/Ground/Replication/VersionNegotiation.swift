@@ -10,6 +10,8 @@ package struct Greeting: Sendable, Equatable {
     package var seniority: UInt64 = 0
     /// The sender's software release, for display only.
     package var release = ""
+    /// The sender's key for the ``ViewEncryption`` of this view, or `nil` if it does not encrypt.
+    var publicKey: [UInt8]?
 
     var isServing: Bool { seniority > 0 }
 }

@@ -80,6 +80,11 @@ extension ResourceManagerNode {
         switch message {
         case .replica(let message): tellReplica(.undelivered(message, failure))
         case .manager where failure == .viewEnded: break
+        case .manager(.changeFiles): perform(clusterFiles.abandon(because: "cannot send the change: \(failure)"))
+        case .manager(.runTask(_, _, let number)):
+            perform(tasks.answered(number, isSuccess: false, text: "cannot send the request: \(failure)"))
+        // It is offered again when the last node has been upgraded and joins.
+        case .manager(.secret(let secret, number: 0)): report(.warning, "cannot share \(secret): \(failure)")
         case .manager(let message):
             let text = "cannot send a request to the other nodes: \(failure)"
             guard let client = message.clientNumber.flatMap({ requests.removeClient(awaiting: $0) }) else {
@@ -186,6 +191,7 @@ extension ResourceManagerNode {
             let client = sender == settings.member ? requests.removeClient(awaiting: number) : nil
             configuration.secrets.learn([secret], areCopies: number == 0)
             emit(.storeSecret(secret, isCopy: number == 0, for: client))
+            if number != 0 { tellNotifications(.secretChanged(alert: secret.resource)) }
         case .deviceCheckRequested(let check): tellFencer(.checkRequested(check))
         case .deviceChecked(let check, let complaint):
             guard check.origin == settings.nodeName else { return }

@@ -31,6 +31,7 @@ extension ResourceManagerNode {
             status.excludedNodes[cluster.name(of: node)] = exclusion.explanation(in: cluster)
         }
         status.lacksDeviceVotes = quorum.view.map { $0.expectedDeviceVotes > 0 && $0.deviceVotes == 0 } ?? false
+        status.lacksKey = clusterFiles.lacksKey
         status.diskFailures = diskFailures
         status.acceptsDurableChanges = replica.acceptsDurableChanges
         status.disabledAtBoot = health.disabledAtBoot.sorted().map { cluster.name(of: $0) }

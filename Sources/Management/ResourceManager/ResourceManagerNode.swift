@@ -6,7 +6,7 @@ package import CIB
 internal import CIBReading
 import Executor
 import Fencing
-import Replication
+package import Replication
 internal import XMLTree
 
 /// The resource manager of one node. It combines the replicated CIB, the controller, the executor and fencing.
@@ -45,7 +45,7 @@ package struct ResourceManagerNode: Sendable {
     /// The effects collected so far while handling the current event. `receive` hands them to its caller.
     private var pending: [Effect] = []
 
-    package init(settings: ManagerSettings) {
+    package init(settings: ManagerSettings, cryptography: (any GroupCryptography)? = nil) {
         configuration = ActiveConfiguration(settings: settings)
         var settings = settings
         // Fence devices end with the daemon, unless it has crashed.
@@ -54,7 +54,7 @@ package struct ResourceManagerNode: Sendable {
             pending.append(.noteInJournal(.stopped(device)))
         }
         settings.fencer.startedDevices = Set(settings.executor.inventory.fenceDevices)
-        channel = GroupChannel(member: settings.member, settings: settings.replication)
+        channel = GroupChannel(member: settings.member, settings: settings.replication, cryptography: cryptography)
         replica = CIBReplica(member: settings.member, document: CIBDocument(), storedVersion: nil)
         membership = ClusterMembership(own: settings.member)
         controller = Controller(lastSchedule: settings.lastSchedule)
@@ -155,6 +155,9 @@ package struct ResourceManagerNode: Sendable {
             if channel.view != nil { send(.changedFiles(order, refusal: refusal)) }
         case .clientRequested(let id, let request, let client): serve(request, id: id, for: client)
         case .nodesConfigured(let nodes): nodeListReloaded(nodes)
+        case .linksProtected(let protection):
+            channel.areLinksEncrypted = protection == .encrypted
+            clusterFiles.lacksKey = protection == .unprotected
         case .watchdogConfigured(let limits):
             guard configuration.setWatchdogLimits(limits) else { return }
             evaluateRules()
@@ -184,7 +187,7 @@ package struct ResourceManagerNode: Sendable {
             tellExecutor(of: nil, .agentFinished(run, outcome))
         case .fencer(let run): tellFencer(.agentFinished(run, outcome))
         case .alert(let run): alertFinished(run, outcome)
-        case .task(let run): perform(tasks.finished(run, outcome, in: cluster))
+        case .task(let run): perform(tasks.finished(run, outcome, isConfidential: channel.isConfidential, in: cluster))
         }
     }
 

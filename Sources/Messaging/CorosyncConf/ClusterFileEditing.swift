@@ -84,6 +84,16 @@ extension ClusterSettings {
         return try finish(editor, from: present, growth: change.growth(of: present), lowestVersion: lowestVersion)
     }
 
+    /// Returns the text of a corosync.conf(5) with encryption turned on, in the words that Corosync needs too.
+    package static func textWithEncryption(_ text: String, file: String) throws(ClusterFileFailure) -> String {
+        var editor = try ConfigurationEditor(text, file: file)
+        editor.set("secauth", in: "totem", to: nil)
+        editor.set("crypto_cipher", in: "totem", to: "aes256")
+        editor.set("crypto_hash", in: "totem", to: "sha256")
+        _ = try parsed(editor.text, file: file)
+        return editor.text
+    }
+
     /// Returns the text of a corosync.conf(5) with a different quorum device. `two_node`, `expected_votes` and
     /// `config_version` are updated to match. The rest of the file is preserved.
     ///

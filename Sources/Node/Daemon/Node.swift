@@ -242,6 +242,7 @@ final class Node {
         self.manager = manager
         self.stopAgents = stopAgents
         self.programs = programs
+        manager.post(.linksProtected(LinkProtection(settings)))
         messaging.start()
         manager.post(.start(loaded.document, loaded.lineage))
         try server.start()
@@ -542,6 +543,8 @@ extension Node {
             if let reloaded = Self.reloaded(changed) { messaging?.reloaded(.success(reloaded), requester) }
             manager?.post(
                 .configured(Self.nodes(changed), watchdog: changed.watchdogLimits, links: changed.linkAddresses))
+            // The built-in messaging layer reports this itself, once all nodes have the key.
+            if changed.transport == nil { manager?.post(.linksProtected(LinkProtection(changed))) }
             ais?.reloaded(changed)
             log.notice("\(changed.cluster.file) was reloaded, and the new configuration is in effect")
         } catch {
@@ -576,17 +579,20 @@ extension Node {
         }
         configurationDisk.submit { [settings, log] in
             do {
-                let (path, content, isKey) = try Self.file(changedBy: order.change, settings)
-                if case .setWitness(let witness?) = order.change.step {
-                    try WitnessInstallation(settings).install(witness, in: content, isDryRun: order.isDryRun)
+                for (path, content, isKey) in try Self.files(changedBy: order.change, settings) {
+                    if case .setWitness(let witness?) = order.change.step {
+                        try WitnessInstallation(settings).install(witness, in: content, isDryRun: order.isDryRun)
+                    }
+                    if order.isDryRun {
+                        // Checks that the file could be written.
+                        try File.replace(
+                            path + ".rehearsal", with: content, permissions: .preserved(orNew: 0o600, isSecret: true))
+                        unlink(path + ".rehearsal")
+                    } else {
+                        try File.replace(path, with: content, permissions: .preserved(orNew: 0o400, isSecret: isKey))
+                    }
                 }
-                if order.isDryRun {
-                    // Checks that the file could be written.
-                    try File.replace(
-                        path + ".rehearsal", with: content, permissions: .preserved(orNew: 0o600, isSecret: true))
-                    unlink(path + ".rehearsal")
-                } else {
-                    try File.replace(path, with: content, permissions: .preserved(orNew: 0o400, isSecret: isKey))
+                if !order.isDryRun {
                     // The file has changed, so nothing may prevent the reload.
                     do { try WitnessInstallation(settings).cleanUp(after: order.change.step) } catch {
                         log.warning("cannot delete a file of the witness, which is no longer needed: \(error)")
@@ -597,10 +603,10 @@ extension Node {
         }
     }
 
-    /// Returns the file that a change affects, and its new content.
-    private static func file(
+    /// Returns the files that a change affects, with their new contents, in the order in which to write them.
+    private static func files(
         changedBy change: ClusterFileChange, _ settings: NodeSettings
-    ) throws -> (path: String, content: [UInt8], isKey: Bool) {
+    ) throws -> [(path: String, content: [UInt8], isKey: Bool)] {
         let file = settings.cluster.file
         guard settings.transport != nil else {
             throw ClusterFileFailure(
@@ -617,8 +623,10 @@ extension Node {
         }
         let text = try NodeSettings.readText(file)
         let content = try ClusterSettings.text(text, file: file, after: change)
-        if case .setKey(let key) = change.step { return (try settings.pathForNewKey(), key, true) }
-        return (file, Array(content.utf8), false)
+        guard case .setKey(let key) = change.step else { return [(file, Array(content.utf8), false)] }
+        let keyFile = (path: try settings.pathForNewKey(), content: key, isKey: true)
+        guard settings.transport?.protection == nil else { return [keyFile] }
+        return [keyFile, (file, Array(try ClusterSettings.textWithEncryption(text, file: file).utf8), false)]
     }
 
     private func adopt(_ changed: NodeSettings) {

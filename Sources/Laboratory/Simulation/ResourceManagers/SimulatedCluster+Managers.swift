@@ -257,7 +257,7 @@ extension SimulatedCluster {
         case .agentFinished(let run, let outcome): trace(node, "\(run) ended: \(outcome.ending)")
         case .started, .messaging, .documentStored, .storeFailed, .scheduleComputed, .clientRequested, .secretsRead,
             .filesChanged, .lockHoldersStopped, .applicationsConnected, .defectsRead, .unitsRead, .carrierRead,
-            .linksRead, .ringFormed,
+            .linksRead, .linksProtected, .ringFormed,
             .remoteConnectionChanged, .remoteClientReply, .loadMeasured, .bootSettingRead, .watchdogConfigured:
             break
         case .resourceChanged(let event): trace(node, "\(event.resource): \(event.reason)")

@@ -92,6 +92,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var isWaitingForAll: Bool
     /// Whether a quorum device is configured but this partition does not have its votes.
     package var lacksDeviceVotes = false
+    /// Whether the node's packets are neither authenticated nor encrypted with a cluster key.
+    package var lacksKey = false
     /// How many seconds each member's clock is ahead of this node's, by node name. Small differences are omitted.
     package var clockDifferences: [String: Int64] = [:]
     /// The effective token timeout, or `nil` if Corosync is the messaging layer.

@@ -29,7 +29,7 @@ extension NodeStatus {
             "node": json(localNode), "phase": .string(phase.rawValue),
             "members": .array(memberNodes.map(json)), "quorate": .bool(isQuorate),
             "waits_for_all": .bool(isWaitingForAll), "lacks_device_votes": .bool(lacksDeviceVotes),
-            "unreadable": .array(nodesWithOtherKey.map(JSON.string)),
+            "lacks_key": .bool(lacksKey), "unreadable": .array(nodesWithOtherKey.map(JSON.string)),
             "disabled_at_boot": .array(disabledAtBoot.map(JSON.string)),
             "defects": .object(defects.sorted { $0.key < $1.key }.map { JSON.Member($0.key, $0.value.json) }),
             "findings": .object(found),
@@ -84,6 +84,7 @@ extension NodeStatus {
             guard let operation = action["operation"]?.string, let node = action["node"]?.string else { return nil }
             pendingActions.append(PendingAction(operation: operation, node: node))
         }
+        lacksKey = json["lacks_key"]?.bool ?? false
         lacksDeviceVotes = json["lacks_device_votes"]?.bool ?? false
         disabledAtBoot = json.strings("disabled_at_boot")
         pacemakerNodes = json.strings("pacemaker_nodes")

@@ -7,6 +7,8 @@ struct ClusterFileChanges: Sendable {
     /// is rejected with "try again" instead of an error that the node is offline.
     private static let joinTimeout = Duration.seconds(30)
 
+    /// Whether this node sends its packets without authentication.
+    var lacksKey = false
     /// Tracks the members' responses to the change of corosync.conf or the key that this node is coordinating. `nil` if
     /// it is not coordinating one.
     private var vote: ClusterFileVote?
@@ -91,6 +93,9 @@ struct ClusterFileChanges: Sendable {
         let next = vote?.answered(refusal, by: node.id, named: node.name)
         return advance(to: next)
     }
+
+    /// Ends the change that this node coordinates, because its request cannot be sent.
+    mutating func abandon(because reason: String) -> [ComponentEffect] { advance(to: .refused(reason)) }
 
     mutating func membershipEstablished(_ change: DCElection.Establishment) -> [ComponentEffect] {
         if let node = added?.node, change.joined.contains(node) { added = nil }

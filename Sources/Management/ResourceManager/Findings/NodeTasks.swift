@@ -5,6 +5,7 @@ import Basics
 import CIB
 import CIBReading
 import Executor
+internal import Replication
 import XMLTree
 
 /// Runs `NodeTask`s on this node: those that the clients of any member ask for, the regular readiness check, and the
@@ -114,13 +115,19 @@ struct NodeTasks: Sendable {
         return .emit(.runAgent(.task(AgentRunID(lastRun)), invocation))
     }
 
-    mutating func finished(_ run: AgentRunID, _ outcome: AgentOutcome, in cluster: ClusterView) -> [ComponentEffect] {
+    /// - Parameter isConfidential: As in `GroupChannel`. That cannot tell from an answer whether it is private.
+    mutating func finished(_ run: AgentRunID, _ outcome: AgentOutcome, isConfidential: Bool, in cluster: ClusterView)
+        -> [ComponentEffect]
+    {
         let isSuccess = outcome.ending == .exited(0) && !outcome.isTruncated
         func readinessFindings() -> [ComponentEffect] {
             NodeFinding.list(parsing: isSuccess ? outcome.output : "").map { [.findings(.readiness, $0)] } ?? []
         }
         switch running.removeValue(forKey: run) {
         case nil: return []
+        case .client(let origin, let number, .readFile) where !isConfidential:
+            let text = "cannot send the file: \(SendFailure.unencrypted)"
+            return [.send(.taskFinished(origin: origin, number: number, isSuccess: false, text: text))]
         case .client(let origin, let number, let kind):
             let output = [.log, .lastLines].contains(kind) ? cluster.secrets.masking(outcome.output) : outcome.output
             let text = isSuccess ? output : Self.reason(for: outcome)

@@ -45,6 +45,8 @@ extension ResourceManagerNode {
         /// corosync.conf was reloaded on a node with `watchdog_fencing`. The payload is the watchdog timeouts that now
         /// apply.
         case watchdogConfigured(WatchdogLimits?)
+        /// Reported before the start, and whenever this node begins to use another key.
+        case linksProtected(LinkProtection)
         /// The one-minute load average. It is reported about twice a minute.
         case loadMeasured(Double)
         /// Whether any of this node's cluster links has a carrier. It is reported when a node is suspected or lost.

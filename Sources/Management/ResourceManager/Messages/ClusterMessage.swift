@@ -1,3 +1,5 @@
+internal import APIMessages
+internal import Agents
 import Basics
 import CIB
 import Fencing
@@ -21,6 +23,21 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
         }
     }
 
+    /// The CIB is not private in this sense, because no cluster could run without exchanging it.
+    var isPrivate: Bool {
+        switch self {
+        case .manager(.secret(let secret, _)): secret.value != nil
+        case .manager(.runTask(let task, _, _)): task.kind.carriesFile
+        case .manager(.changeFiles(let order)):
+            switch order.change.step {
+            case .setKey: true
+            case .setWitness(let witness): witness?.key.isEmpty == false
+            case .add, .remove, .setAddresses, .setName: false
+            }
+        default: false
+        }
+    }
+
     func write(to writer: inout ByteWriter, version: ProtocolVersion) {
         switch self {
         case .replica(let message):
@@ -39,6 +56,11 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
         case let kind: throw reader.failure("unknown type of message \(kind)")
         }
     }
+}
+
+extension NodeTask.Kind {
+    /// Whether the task or its answer has the content of a file, which may be a private key.
+    var carriesFile: Bool { self == .readFile || self == .writeFile }
 }
 
 extension ManagerMessage {

@@ -8,6 +8,7 @@ internal import Glibc
 internal import Linux
 internal import LocalServers
 internal import Messaging
+internal import PacketCryptography
 internal import ResourceManager
 internal import XMLTree
 
@@ -41,6 +42,7 @@ final class ManagerDriver {
         /// corosync.conf was reloaded. The payload contains the configured nodes and the timeouts for watchdog fencing.
         /// `watchdog` is `nil` if watchdog fencing is off, and `links` has this node's addresses.
         case configured([NamedNode], watchdog: WatchdogLimits?, links: [String])
+        case linksProtected(LinkProtection)
         /// A liveness check of this thread and the agent thread: the closure is passed on to the agent thread, which
         /// calls it.
         case livenessCheck(@Sendable () -> Void)
@@ -124,7 +126,7 @@ final class ManagerDriver {
         self.log = log
         self.callbacks = callbacks
         self.worker = worker
-        manager = ResourceManagerNode(settings: settings)
+        manager = ResourceManagerNode(settings: settings, cryptography: newMessageCryptography())
     }
 
     func receive(_ message: Message) {
@@ -154,6 +156,7 @@ final class ManagerDriver {
             callbacks.watcher.post(.linksConfigured(links))
             process(.nodesConfigured(nodes))
             process(.watchdogConfigured(watchdog))
+        case .linksProtected(let protection): process(.linksProtected(protection))
         case .livenessCheck(let answer): callbacks.agents.post(.livenessCheck(answer))
         case .probed(let answer): answer()
         case .filesChanged(let order, let refusal): process(.filesChanged(order, refusal: refusal))

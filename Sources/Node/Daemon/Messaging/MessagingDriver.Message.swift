@@ -69,6 +69,8 @@ extension MessagingDriver {
         /// Writes the state of the witness to disk. `WitnessEvent.memoryStored` arrives once it is durable.
         var storeWitnessMemory: @Sendable (UInt64, WitnessMemory) -> Void
         var startWitnessThreads: @Sendable () throws -> WitnessThreads
+        /// Called when this node begins to send with another key, or with none.
+        var keyChanged: @Sendable (TransportSettings.Protection?) -> Void
         /// Called when the links have been closed. No other callback follows.
         var stopped: @Sendable () -> Void
     }

@@ -533,6 +533,7 @@ extension MessagingDriver {
             case (1, .known):
                 log.notice("key change: sending packets with the new keys")
                 keys = .used
+                callbacks.keyChanged(transport?.protection)
             case (2, .used):
                 log.notice("key change complete: the old keys were discarded")
                 keys = .settled

@@ -7,6 +7,7 @@ internal import Fencing
 internal import Glibc
 internal import Linux
 internal import Messaging
+internal import ResourceManager
 internal import Transport
 
 /// Starts the threads of a node's messaging layer: either the built-in one with its disk and watchdog threads, or a
@@ -76,6 +77,7 @@ final class MessagingThreads {
                 startWitnessThreads: { [log, directory = settings.directory] in
                     try WitnessThreads(directory: directory, log: log, messaging: messaging)
                 },
+                keyChanged: { manager?.post(.linksProtected(LinkProtection($0))) },
                 stopped: { own.post(.messagingStopped) }))
         return MessagingHandle(
             start: { messaging.post(.start(transport)) }, send: { messaging.post(.requests($0)) },

@@ -60,7 +60,7 @@ package struct NodeSettings: Sendable {
             if transport.protection == nil {
                 let remedy =
                     transport.datagrams == nil
-                    ? "to create a key, run: lockstep keygen" : "encryption requires 'transport: knet' and a key"
+                    ? "to add a key, run: crm cluster key --new" : "encryption requires 'transport: knet' and a key"
                 warnings.append("packets are neither encrypted nor authenticated; \(remedy)")
             }
             self.transport = transport
@@ -175,8 +175,10 @@ package struct NodeSettings: Sendable {
             throw ClusterFileFailure(
                 "\(cluster.file): the key is set by totem.key in this file, so change it there")
         }
-        guard transport?.protection != nil else {
-            throw ClusterFileFailure("the cluster has no key: packets are neither encrypted nor authenticated")
+        guard transport?.datagrams == nil else {
+            throw ClusterFileFailure(
+                "only the transport knet can use a key. Stop the cluster on all nodes, set 'transport: knet' in "
+                    + "\(cluster.file) on each, and start it again")
         }
         return Self.keyFilePath(of: cluster, directory: directory)
     }

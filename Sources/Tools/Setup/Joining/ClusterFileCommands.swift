@@ -80,20 +80,29 @@ let renameCommand = Command(
     )
 }
 
-/// `cluster key`: replaces the cluster's authentication key.
+/// `cluster key`: adds or replaces the cluster's authentication key.
 let newKeyCommand = Command(
-    "key", "Replace the cluster's authentication key", usage: ["--new"],
+    "key", "Add or replace the cluster's authentication key", usage: ["--new"],
     details: """
         All nodes write the new key and accept both keys until every node has it, so membership and resources are not
-        affected. The new key is sent encrypted with the old one. If the old key may be compromised, distribute a new
-        key yourself instead: run "crm keygen --force" on one node, copy the file to the other nodes, and then run
-        "corosync-cfgtool -R".
+        affected. In a cluster without a key, this also turns encryption on in corosync.conf. The key is sent encrypted,
+        but to every member. If a foreign host may have become one, distribute a new key yourself instead: run "crm
+        keygen --force" on one node, copy the file to the other nodes, and then run "corosync-cfgtool -R".
         """, options: [CommandOption("new", "Generate a new key and switch all nodes to it")]
 ) { session, arguments in
     guard arguments.has("new") else {
-        throw CommandFailure.usage("cluster key: specify --new to replace the key on all nodes")
+        throw CommandFailure.usage("cluster key: specify --new to add or replace the key on all nodes")
     }
+    let isFirstKey = (try? session.connection().activity())?.lacksKey == true
     try changeFiles(.setKey(newClusterKey()), session)
+    if isFirstKey {
+        guard session.wait.forActivity(within: 30, where: { !$0.lacksKey }) != nil else {
+            throw CommandFailure(
+                .unavailable, "the key was written, but is not in use, because not all nodes have loaded it",
+                advice: "To try again, run: \(session.programName) corosync reload")
+        }
+        return session.console.note("all nodes now authenticate and encrypt their traffic with a new key")
+    }
     session.console.note("all nodes now use a new key")
     session.console.note("the old key is no longer valid; unused invitations still work")
 }

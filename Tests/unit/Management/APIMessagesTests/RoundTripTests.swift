@@ -63,6 +63,7 @@ private let requests: [ClientRequest] = [
                 FencingProgress(
                     target: "c", action: .on, state: .waiting(.seconds(4)), failures: 2, lastFailure: failed),
             ])
+        status.lacksKey = true
         (status.lacksDeviceVotes, status.protocolVersion, status.diskFailures) = (true, 1, disks)
         status.tokenTimeout = .seconds(3)
         status.pauses = [.init(node: "beta", kind: .stall, duration: .milliseconds(1700), age: .seconds(9))]

@@ -44,6 +44,33 @@ import Testing
         #expect(cluster.response(1, id) != .done && values(cluster) == [["old"]])
     }
 
+    /// The nodes of this harness do not encrypt their messages, like those of release 1.1.0.
+    @Test func nothingPrivateIsSentWhileNeitherLinksNorMessagesAreEncrypted() {
+        let cluster = TestCluster(2)
+        cluster.start(1)
+        cluster.run(.seconds(2))
+        set("old", at: 1, cluster)
+        cluster.give(1, .linksProtected(.unprotected))
+        cluster.start(2)
+        cluster.run(.seconds(2))
+        let requests: [ClientRequest] = [
+            .setSecret(resource: "d", parameter: "passwd", value: "new"), .runTask(NodeTask(.writeFile), node: "n2"),
+            .changeFiles(.init(.setKey(Array(repeating: 1, count: 128)), basis: 0)),
+            .changeFiles(.init(.setWitness(.init(lines: ["id: a"], key: Array(repeating: 1, count: 32))), basis: 0)),
+        ]
+        for request in requests {
+            let id = cluster.request(1, request)
+            cluster.run(.seconds(1))
+            #expect(String(describing: cluster.response(1, id)).contains("unencrypted"), "\(request)")
+        }
+        #expect(values(cluster) == [["old"], []])
+        #expect(cluster[1].status.lacksKey && cluster[1].status.members.count == 2)
+        cluster.give(1, .linksProtected(.encrypted))
+        set("new", at: 1, cluster)
+        #expect(values(cluster) == [["new"], ["new"]])
+        #expect(!cluster[1].status.lacksKey)
+    }
+
     @Test func nonRootUserCannotSetOrSyncSecrets() {
         let cluster = TestCluster(1)
         cluster.start(1)

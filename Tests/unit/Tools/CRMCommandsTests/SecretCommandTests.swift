@@ -1,3 +1,4 @@
+import APIMessages
 import CIB
 import Foundation
 import Testing
@@ -30,6 +31,37 @@ import XMLTree
         #expect(try run("resource secret web delete password", on: cluster).status == 0)
         #expect(value("password", cluster) == nil && value("port", cluster) == "8077")
         #expect(cluster.calls == ["secret password of web: none"])
+    }
+
+    @Test func urlOfAWebhookIsStoredAsASecretAndNeverListed() throws {
+        let cluster = try TestCluster(["alert old lockstep:notify to https://old.example.com/herring"])
+        #expect(try run("notify add https://new.example.com/mackerel", on: cluster).status == 0)
+        #expect(cluster.calls == ["secret url of webhook: https://new.example.com/mackerel"])
+        #expect(!cluster.stored.configuration.compact().contains("mackerel"))
+        #expect(try run("notify list", on: cluster).output == "old: old.example.com\nwebhook: a secret URL\n")
+    }
+
+    @Test(arguments: ["configure save", "configure export"])
+    func fileWithAPasswordIsNotLeftToOtherUsers(_ command: String) throws {
+        try withDirectory { directory in
+            let (files, path) = (FileManager.default, directory + "/saved")
+            #expect(files.createFile(atPath: path, contents: nil, attributes: [.posixPermissions: 0o664]))
+            for (parameters, mode) in [("port=8077", 0o664), ("passwd=swordfish", 0o660)] {
+                let outcome = try run("\(command) \(path)", on: try cluster(parameters))
+                let actual = try files.attributesOfItem(atPath: path)[.posixPermissions] as? Int
+                #expect(outcome.status == 0 && actual == mode)
+            }
+        }
+    }
+
+    @Test func statusSaysThatTheClusterHasNoKeyUntilThatIsAccepted() throws {
+        var activity = NodeStatus(node: "n1", members: ["n1", "n2"])
+        activity.lacksKey = true
+        for risk in ["power-loss", "no-key"] {
+            let cluster = try TestCluster(["property stonith-enabled=false acknowledged-risks=\(risk)"])
+            cluster.activities = [activity]
+            #expect(try run("status", on: cluster).output.contains("The cluster has no key") == (risk != "no-key"))
+        }
     }
 
     @Test func renamingResourceInTheTextWarnsThatItsSecretIsMissing() throws {
