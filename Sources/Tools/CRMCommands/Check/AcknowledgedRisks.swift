@@ -14,6 +14,7 @@ struct AcknowledgedRisks {
     enum Risk: String, CaseIterable {
         case powerLoss = "power-loss"
         case noFencing = "no-fencing"
+        case noKey = "no-key"
         case untestedFencing = "untested-fencing"
     }
 
@@ -41,6 +42,7 @@ let acknowledgeCommand = Command(
         risks that have been accepted. They are:
           power-loss        A node cannot be fenced if its BMC loses power too
           no-fencing        Fencing is disabled, so resources can run twice
+          no-key            The cluster has no key, so any host can pose as a member
           untested-fencing  Fencing has not been tested
           separate-pdus     A fencing level has only some of a node's PDUs
           RESOURCE          The resource cannot run anywhere if its node fails

@@ -59,6 +59,7 @@ package struct StatusWarnings {
         if let boot = bootWarning(activity) { lines.append(boot) }
         lines += unitWarnings(present, activity, programName: programName)
         lines += applicationWarnings(catalog, activity, programName: programName)
+        lines += keyWarnings(catalog.reader, activity, programName: programName)
         lines += certificateWarnings(activity, session)
         lines += alertWarnings(present, activity, programName: programName)
         if !FailureDomains.spreadResources(in: present.status).isEmpty {

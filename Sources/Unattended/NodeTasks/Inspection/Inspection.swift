@@ -174,6 +174,11 @@ struct Inspection {
     private static func isProcess(_ process: Int32, running line: String) -> Bool {
         let words = procStrings("/proc/\(process)/cmdline").map { String(decoding: $0, as: UTF8.self) }
         let (actual, wanted) = (words.joined(separator: " "), String(line.trimmingPrefix("exec ")))
+        if actual.hasSuffix("\"$OCF_RESKEY_command\"") {
+            return procStrings("/proc/\(process)/environ").contains {
+                $0.elementsEqual("OCF_RESKEY_command=\(line)".utf8)
+            }
+        }
         // The command line of a script begins with its interpreter.
         return actual == wanted
             || actual.hasSuffix(" " + wanted) && isInterpreter(actual.prefix { $0 != " " })
