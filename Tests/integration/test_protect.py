@@ -33,7 +33,7 @@ def test_data_must_be_declared_and_a_chosen_risk_leaves_the_status_calm(pair):
     add_service(pair, "notes", "StateDirectory=notes")
     for name in ("ledger", "quiet"):
         add_service(pair, name)
-    n2.sh("systemctl start notes ledger quiet")
+    n2.sh("mkdir /var/lib/notes; mount --bind /var/local /var/lib/notes; systemctl start notes ledger quiet")
     configuration = n1.sh("crm configure show")
     for name in ("notes", "quiet"):
         refusal = words(n1, f"crm --force protect {name}", status=107)
@@ -46,6 +46,7 @@ def test_data_must_be_declared_and_a_chosen_risk_leaves_the_status_calm(pair):
 
     shutil.copy(f"{HARNESS}/answer-prompts", pair.shared)
     assert "notes stays on n2 with its data" in words(n1, "/run/lab/answer-prompts cancel:=local '(y/n)=y' -- crm protect notes")
+    assert "required-mounts=/var/lib/notes" in n1.sh("crm configure show notes").replace('"', "")
     assert "primitive" not in words(n1, f"crm protect quiet --data none --address {SERVICE_ADDRESS}")
     n1.sh("crm protect ledger --data disposable; crm resource restart ledger; crm --wait resource stop quiet; crm --wait resource start quiet")
     assert active_on(pair, "notes", "ledger", "quiet") == ["n2"] * 3

@@ -36,6 +36,7 @@ struct NodeSurvey {
     /// What the nodes were told about its data.
     var policy: DataPolicy? { application.dataPolicy }
     var mounts: [String] { application.mounts }
+    var home: String? { application.home }
 
     /// The nodes on which the application is running, sorted.
     var running: [String] { inspection.nodes(.running, id) }
@@ -85,7 +86,7 @@ struct NodeSurvey {
                 list(inspection.details(.mountPoint, id).filter { $0.node == node }.map(\.detail).uniqued, last: "and")
             )
         }
-        if found.isEmpty, Set(mounts.map(\.1)).count > 1 {
+        if found.isEmpty, policy != .local, Set(mounts.map(\.1)).count > 1 {
             problems.append(
                 "the data of \(id) is on \(list(mounts.map { "\($1) on \($0)" }, last: "but")). Mount it in the same way"
             )

@@ -44,7 +44,7 @@ package let protectCommand = Command(
             "data", value: "PLACE", choices: ["none", "per-node", "local", "shared", "disposable"],
             "Where its data is: none, per-node, local or shared"),
         CommandOption(
-            "data-path", value: "PATH", "Directory on shared storage (repeatable; default: those it declares)"),
+            "data-path", value: "PATH", "Directory with shared or local data (repeatable; default: those it declares)"),
         CommandOption(
             "restored-on", value: "NODE", "Confirm that its local data has been restored on NODE, and run it there"),
         CommandOption("ignore-host-name", "Let it move although some of its data is named after a host"),

@@ -59,13 +59,18 @@ struct ProtectPlanner {
         let catalog = try session.editor.draft().catalog
         let managed = catalog.directories(of: catalog.fileSystems(of: application))
         let former = existing.map { catalog.directories(of: catalog.fileSystems(of: $0)) } ?? []
-        var shared =
+        let own = application.mounts.filter { !(former + managed).contains($0) }
+        // A disk with local data stays required while it is missing.
+        let staysHome =
+            existing?.dataPolicy == .local && application.dataPolicy == .local && existing?.home == application.home
+        let disks = staysHome && dataPaths == nil ? own : []
+        var paths =
             application.dataPolicy == .shared
-            ? dataPaths ?? application.mounts.filter { !(former + managed).contains($0) } : []
+            ? dataPaths ?? own : application.dataPolicy == .local ? dataPaths ?? [] : []
         if [nil, .fileSystem].contains(application.dataPolicy) {
             application.dataPolicy = managed.isEmpty ? nil : .fileSystem
         }
-        application.mounts = (managed + shared).uniqued
+        application.mounts = (managed + paths).uniqued
         var survey = try examine()
         if let home = application.home, existing?.home ?? home != home, let node = survey.running.first, node != home {
             throw CommandFailure(
@@ -85,15 +90,19 @@ struct ProtectPlanner {
             if application.isOnAllNodes { throw CommandFailure.usage("protect: --data local rules out --all-nodes") }
             application.home = application.home ?? home
         }
-        if application.dataPolicy == .shared, shared.isEmpty {
+        if application.dataPolicy == .shared, paths.isEmpty {
             // Podman itself mounts a volume.
             guard !declared.isEmpty else { throw CommandFailure.usage("protect: --data shared requires --data-path") }
-            shared = declared.filter { $0.hasPrefix("/") }
-            application.mounts = (managed + shared).uniqued
+            paths = declared.filter { $0.hasPrefix("/") }
+            application.mounts = (managed + paths).uniqued
         }
         // What the nodes check depends on the answer.
-        if application.dataPolicy != survey.policy || application.mounts != survey.mounts { survey = try examine() }
-        application.mounts = survey.all(.mountPoint)
+        if application.dataPolicy != survey.policy || application.mounts != survey.mounts
+            || application.home != survey.home
+        {
+            survey = try examine()
+        }
+        application.mounts = (survey.all(.mountPoint) + disks).uniqued
         try requireHarmless(try forecast(survey), survey)
         return survey
     }

@@ -48,7 +48,8 @@ struct ProtectRequest {
         let kind = wanted.workload.identity.kind
         let dependentOptions = [
             ("user", "command", kind == "command"), ("directory", "command", kind == "command"),
-            ("run-options", "image", kind == "image"), ("data-path", "data shared", wanted.dataPolicy == .shared),
+            ("run-options", "image", kind == "image"),
+            ("data-path", "data shared or local", [.shared, .local].contains(wanted.dataPolicy)),
             ("interface", "address", wanted.addresses.contains { !$0.isShared }),
             ("startup", "check", wanted.check != nil),
         ]

@@ -128,12 +128,15 @@ struct Inspection {
                 }
                 return isRequired ? (.mountPoint, directory) : nil
             }
-            guard isRequired else { return nil }
+            let isLocal = application.dataPolicy == .local
+            guard isLocal ? application.home == node.name : isRequired else { return nil }
             let mount = mounts.filter { isPath(path, within: $0.directory) }.max {
                 $0.directory.count < $1.directory.count
             }
             guard let mount, !Self.systemDirectories.contains(mount.directory), !Self.privateTypes.contains(mount.type)
             else {
+                // Local data may be on the system's disk, which needs no check.
+                if isLocal { return nil }
                 return (
                     .obstacle,
                     "\(name) is on the node's own file system, which is not shared. Mount the storage, or correct --data"
