@@ -45,7 +45,7 @@ extension OptionTable {
         ),
         .init(
             "leftover-processes", .choice(["auto", "terminate", "keep"]), "auto",
-            for: "What happens to processes that remain after a stop; auto terminates them if the agent is known"),
+            for: "What happens to processes that remain after a stop; auto terminates those of units and known agents"),
         .init(
             "health-check", .text,
             for: "An HTTP or HTTPS URL, tcp://HOST:PORT or /path/to/command that must succeed at each start and monitor"
@@ -74,7 +74,7 @@ extension OptionTable {
             for: "Mount points, separated by spaces, without which the resource does not start"),
         .init(
             "start-gate", .flag,
-            for: "Whether only the cluster can start the unit of a systemd resource; by default if it has a data-policy"
+            for: "Whether only the cluster can start the unit of a systemd resource; by default unless it is cloned"
         ),
         .init("failover-tried", .text, for: "The result of the last failover trial, which crm protect --try records"),
         .init(

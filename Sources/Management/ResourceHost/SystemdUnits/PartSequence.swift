@@ -1,6 +1,6 @@
 internal import Agents
 
-/// Extends a stop or a probe from a unit to its `UnitParts`, one after the other. The resource is stopped only if all
+/// Extends a stop or a probe from a unit to its `UnitParts`, one at a time. The resource is stopped only if all
 /// of them are. It does no I/O.
 ///
 /// - Source: docs/reference/systemd-resources.md, "The parts of a unit".
