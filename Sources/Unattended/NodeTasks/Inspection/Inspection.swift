@@ -128,15 +128,15 @@ struct Inspection {
                 }
                 return isRequired ? (.mountPoint, directory) : nil
             }
-            let isLocal = application.dataPolicy == .local
-            guard isLocal ? application.home == node.name : isRequired else { return nil }
             let mount = mounts.filter { isPath(path, within: $0.directory) }.max {
                 $0.directory.count < $1.directory.count
+            }.flatMap { Self.systemDirectories.contains($0.directory) ? nil : $0 }
+            if application.dataPolicy == .local {
+                guard application.home == node.name else { return nil }
+                return objection(toLocalData: path, isNamed: isRequired) ?? mount.map { (.mountPoint, $0.directory) }
             }
-            guard let mount, !Self.systemDirectories.contains(mount.directory), !Self.privateTypes.contains(mount.type)
-            else {
-                // Local data may be on the system's disk, which needs no check.
-                if isLocal { return nil }
+            guard isRequired else { return nil }
+            guard let mount, !Self.privateTypes.contains(mount.type) else {
                 return (
                     .obstacle,
                     "\(name) is on the node's own file system, which is not shared. Mount the storage, or correct --data"
@@ -144,6 +144,18 @@ struct Inspection {
             }
             return (.mountPoint, mount.directory)
         }
+    }
+
+    /// Returns why the data that should be in a directory of this node cannot be there.
+    ///
+    /// - Parameter isNamed: Whether the administrator has named it. systemd creates one that a unit only declares.
+    private func objection(toLocalData path: String, isNamed: Bool) -> Fact? {
+        let lineage = sequence(first: path) { $0 == "/" ? nil : parentDirectory(of: $0) }
+        let missing = unmounted(Array(lineage)).first { directory in
+            isUnderSystemd && MountOrder.unit(of: directory).flatMap { node.units[$0] }?["LoadState"] == "loaded"
+        }
+        if let missing { return (.obstacle, "\(missing) is not mounted, so the data in \(path) is missing. Mount it") }
+        return isNamed && !fileExists(path) ? (.obstacle, "\(path) does not exist. Correct --data-path") : nil
     }
 
     private func hostNamedData(of application: Application, mounts: [String]) -> [Fact] {

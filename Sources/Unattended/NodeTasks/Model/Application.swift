@@ -66,7 +66,7 @@ package struct Application: Equatable {
         let condition =
             mounts.isEmpty
             ? "" : " It does not start unless \(list(mounts, last: "and")) \(mounts.count == 1 ? "is" : "are") mounted."
-        if let home { return "\(id) stays on \(home) with its data, and is down whenever \(home) is." }
+        if let home { return "\(id) stays on \(home) with its data, and is down whenever \(home) is." + condition }
         return switch dataPolicy {
         case nil, .stateless, .local: nil
         case .shared: "The data of \(id) is on shared storage, which the cluster does not mount." + condition
