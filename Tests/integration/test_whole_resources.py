@@ -92,6 +92,18 @@ def test_gate_waits_until_the_cluster_manages_the_unit(pair):
     eventually(lambda: gates(pair) == ["n1", "n2"], "the gate of the unit that is managed now")
 
 
+def test_gate_of_an_alias_holds_when_the_alias_is_gone(pair):
+    n1 = pair.hosts[0]
+    add_service(pair, "store-server", "[Install]", "Alias=store.service")
+    for host in pair.hosts:
+        host.sh("systemctl enable store-server")
+    assert "systemctl disable" not in words(n1, "crm --wait configure primitive store systemd:store op monitor interval=10s")
+    standby = next(host for host in pair.hosts if not host.is_active("store"))
+    n1.sh("crm check survive || :")
+    standby.sh("test ! -L /etc/systemd/system/multi-user.target.wants/store-server.service; systemctl disable store-server; crm check survive || :")
+    assert "Assertion failed" in words(standby, "! systemctl start store-server")
+
+
 def test_declared_mount_is_there_for_as_long_as_its_resource(pair):
     n1, n2 = pair.hosts
     add_units(pair, {

@@ -17,6 +17,8 @@ struct GatePlan {
 
     /// By unit.
     private(set) var gates: [String: UnitGate] = [:]
+    /// The gated units that systemd cannot find, so that it no longer tells what belongs to them.
+    private(set) var missingUnits: Set<String> = []
     /// The gated units that the cluster manages here, so that the boot must not ask for them.
     private(set) var managedUnits: [String] = []
     /// The units of the init scripts that the cluster runs itself. They can have no gate, but the boot must not start them.
@@ -49,7 +51,14 @@ struct GatePlan {
             let isInCharge = isManaged && node.instances[primitive.id] != nil && !node.units.isSpecial(unit)
             guard UnitGate.choice(in: primitive.meta) == true || isInCharge || present.contains(unit) else { continue }
             addGate(for: resource, present: present)
-            if isManaged { managedUnits.append(unit) }
+            if node.units[unit]?["LoadState"] != "loaded" { missingUnits.insert(unit) }
+            // The resource may name an alias, which goes away when the unit is disabled.
+            let name = node.units[unit]?["Id"] ?? unit
+            if name != unit, !resourceUnits.contains(name) {
+                gates[name] = gates[unit]
+                gates[name]?.unit = name
+            }
+            if isManaged { managedUnits.append(name) }
         }
         for each in primitives where each.isManaged && !isInMaintenance && node.instances[each.id] != nil {
             guard let agent = AgentReference(of: each.element), [.lsb, .service].contains(agent.standard),

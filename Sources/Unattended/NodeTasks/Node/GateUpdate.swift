@@ -32,7 +32,10 @@ struct GateUpdate {
         let present = Set(installed.map(\.unit))
         let plan = GatePlan(node, primitives, agents: .ofLocalHost(root: local.root), present: present)
 
-        let gates = plan.gates.values.sorted { $0.unit < $1.unit } + installed.filter { plan.gates[$0.unit] == nil }
+        let obsolete = installed.filter {
+            plan.gates[$0.unit] == nil && !plan.missingUnits.contains($0.openers.first ?? "")
+        }
+        let gates = plan.gates.values.sorted { $0.unit < $1.unit } + obsolete
         for gate in gates {
             if let cause = Self.write(plan.gates[gate.unit]?.text, to: gate.file, lock: lock) { report(gate, cause) }
         }

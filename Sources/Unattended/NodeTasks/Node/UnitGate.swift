@@ -15,7 +15,7 @@ package struct UnitGate {
     private static let mountSetting = "AssertPathIsMountPoint="
     private static let grantSetting = "AssertPathExists="
 
-    package let unit: String
+    package internal(set) var unit: String
     package let resource: String
     /// The units whose grant opens the gate. The first is the resource's own.
     var openers: [String]
