@@ -53,12 +53,12 @@ inside systemctl show -P StatusText lockstepd | grep -q '^Ring' || fail "its sta
 inside crm configure primitive r1 ocf:pacemaker:remote params server=192.0.2.9 meta target-role=Stopped || fail "no remote nodes here"
 inside crm configure delete r1
 inside crm configure property stonith-enabled=false
-# A resource that systemd also starts causes a warning. Once the cluster manages the unit, a shutdown leaves stopping it to the cluster.
+# Once the cluster manages a unit, the boot does not start it, and a shutdown leaves stopping it to the cluster.
 printf '[Service]\nExecStart=/bin/sleep 2000000\n[Install]\nWantedBy=multi-user.target\n' | inside tee /etc/systemd/system/nap.service >/dev/null
 inside systemctl enable --quiet nap
-inside crm configure primitive nap systemd:nap op monitor interval=1h 2>"$scratch/said"
-grep -q 'systemctl disable nap' "$scratch/said" || fail "no word of a service that systemd starts, too: $(cat "$scratch/said")"
-inside systemctl disable --quiet nap
+inside crm configure primitive nap systemd:nap op monitor interval=1h
+is_disabled() { ! inside systemctl is-enabled --quiet nap; }
+wait_for 30 "the unit to be disabled at boot" is_disabled
 wait_for 20 "the unit to start" inside systemctl is-active nap
 inside systemctl show -P After lockstep-handover.service | grep -qw nap.service || fail "at a shutdown nap.service does not wait"
 inside systemctl show -P After lockstepd | grep -qw resource-agents-deps.target || fail "at a shutdown the agents' dependencies do not wait"
@@ -72,7 +72,6 @@ wait_for 30 "the failed unit to be restarted" is_replaced
 noticed_at=$(inside journalctl -u lockstepd -o short-unix | sed -n '/running the monitor of nap/{s/ .*//p;q}')
 unit_delay=$(((${noticed_at/./} - ${crashed_at/./}) / 1000))
 # This gate must go with the package.
-inside crm resource meta nap set start-gate true
 wait_for 30 "the gate" inside test -e /etc/systemd/system/nap.service.d/zz-lockstep-alone-may-start-this.conf
 inside crm --wait resource stop nap
 inside crm --wait resource cleanup nap

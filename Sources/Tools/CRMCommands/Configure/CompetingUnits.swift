@@ -28,11 +28,13 @@ extension AgentReference {
 }
 
 extension ConfigurationDraft {
-    /// The systemd units that start the same services as the configured resources.
-    package var competingUnits: [String] {
-        resourceIDs.compactMap(resource).filter { $0.name == "primitive" }.compactMap(agent).flatMap(\.competingUnits)
-            .uniqued
+    /// The agents of the configured resources.
+    package var agents: [AgentReference] {
+        resourceIDs.compactMap(resource).filter { $0.name == "primitive" }.compactMap(agent)
     }
+
+    /// The systemd units that start the same services as the configured resources.
+    package var competingUnits: [String] { agents.flatMap(\.competingUnits).uniqued }
 }
 
 /// The units on this host that systemd would start at boot, although the cluster starts their service.
@@ -41,8 +43,10 @@ package struct CompetingUnits {
 
     package init(_ session: Session) { self.session = session }
 
-    /// Returns a warning for each of these units that is enabled at boot on this host.
-    package func warnings(_ units: [String]) -> [String] {
+    /// Returns a warning for each unit that is enabled at boot on this host, and competes with one of these OCF agents. The
+    /// nodes disable the units of the other classes themselves.
+    package func warnings(about agents: [AgentReference?]) -> [String] {
+        let units = agents.flatMap { $0?.standard == .ocf ? $0?.competingUnits ?? [] : [] }.uniqued
         guard !units.isEmpty, hasServiceManager(session), session.place == .cluster else { return [] }
         return units.filter(isEnabledAtBoot).map {
             "\($0) is started both by systemd at boot and by the cluster. On every node, run: systemctl disable \($0)"
