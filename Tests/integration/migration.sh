@@ -7,11 +7,20 @@
 
 # follow_guide NODE STACK: runs the guide's commands for that node, which must lead to STACK.
 follow_guide() {
+    local host drop_in=50-pacemaker.conf
+    [ "$2" = pacemaker ] || drop_in=zz-lockstep-runs-this.conf
     at "$1" sh -ec "$(sed -n "s/^$1# //p" "$top/docs/how-to/migration.md")" >"$output" 2>&1 || fail "the guide failed: $(cat "$output")"
     runs "$2"
     untouched
-    [ "$({ at alpha ls /run/systemd/system/nap.service.d || at beta ls /run/systemd/system/nap.service.d; } 2>/dev/null)" = "50-$2.conf" ] ||
+    [ "$({ at alpha ls /run/systemd/system/nap.service.d || at beta ls /run/systemd/system/nap.service.d; } 2>/dev/null)" = "$drop_in" ] ||
         fail "the systemd resource does not have the drop-in of $2"
+    for host in alpha beta; do
+        if [ "$2" = lockstep ]; then
+            wait_for 60 "the gate on $host" at $host test -e /etc/systemd/system/nap.service.d/zz-lockstep-alone-may-start-this.conf
+        else
+            [ -z "$(at $host find /etc/systemd/system -name 'zz-lockstep*')" ] || fail "a gate is left on $host"
+        fi
+    done
 }
 
 survives_power_failure() {

@@ -11,6 +11,9 @@ enum ClusterStack: String, CaseIterable, CustomStringConvertible {
     /// The unit that runs the resource agents.
     var managerUnit: String { self == .lockstep ? "lockstepd.service" : "pacemaker.service" }
 
+    /// The file with which the stack takes control of a unit.
+    var dropInName: String { self == .lockstep ? "zz-lockstep-runs-this.conf" : "50-pacemaker.conf" }
+
     /// The unit before which the stack orders its systemd resources.
     var handoverUnit: String { self == .lockstep ? "lockstep-handover.service" : managerUnit }
     var cibDirectory: String { self == .lockstep ? NodeDirectory.system.cib : "/var/lib/pacemaker/cib" }

@@ -111,12 +111,12 @@ struct MigrationNode: ProcedureNode {
                 stopped $unit || { echo $unit is running again; exit 1; }
                 if real $unit; then systemctl --quiet --no-reload disable $unit; fi
             done
-            for file in /run/systemd/system/*.d/50-\(stack.other.rawValue).conf; do
+            for file in /run/systemd/system/*.d/\(stack.other.dropInName); do
                 [ -e "$file" ] || continue
-                sed 's/^Before=.*/Before=\(stack.handoverUnit)/' "$file" >"${file%/*}/50-\(stack.rawValue).conf"
+                sed 's/^Before=.*/Before=\(stack.handoverUnit)/' "$file" >"${file%/*}/\(stack.dropInName)"
                 # Lockstep leaves this setting out in maintenance mode.
                 case $file in *.service.d/*) grep -q ^Restart= "$file" ||
-                    { echo '[Service]'; echo Restart=no; } >>"${file%/*}/50-\(stack.rawValue).conf" ;; esac
+                    { echo '[Service]'; echo Restart=no; } >>"${file%/*}/\(stack.dropInName)" ;; esac
                 rm "$file"
             done
             \(Self.companionScript(for: stack))
