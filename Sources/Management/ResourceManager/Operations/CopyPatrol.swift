@@ -184,6 +184,7 @@ struct CopyPatrol: Sendable {
         let context = origin.attributes.filter { $0.name.hasPrefix("CRM_meta_on_node") || $0.name == "crm_feature_set" }
         let meta: [XMLElement.Attribute] = [
             .init("CRM_meta_timeout", String(timeout.milliseconds)), .init("CRM_meta_record_pending", "false"),
+            .init("CRM_meta_second_copy", "true"),
         ]
         return OperationRequest(
             resource: origin.resource, agent: origin.agent, operation: operation,
