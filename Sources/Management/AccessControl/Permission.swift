@@ -51,7 +51,7 @@ package enum Permission: Equatable {
         self =
             switch task.kind {
             case .log: .output(of: task.arguments, on: node)
-            case .readiness, .inspect, .unit, .request: .preparingNodes
+            case .readiness, .gates, .inspect, .unit, .request: .preparingNodes
             case .notify: .privileged(to: "test notifications")
             case .lastLines, .postgreSQL, .listFiles, .readFile, .writeFile:
                 .privileged(to: "read or write the files of a node")
