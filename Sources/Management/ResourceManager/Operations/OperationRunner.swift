@@ -139,7 +139,10 @@ struct OperationRunner: Sendable {
         case .finished(let result):
             var patrolEffects: [ComponentEffect] = []
             if remote == nil, executor.unit(of: result.request.agent) == nil {
-                patrolEffects = patrol.operationFinished(result, at: cluster.now)
+                // A node with a root directory of its own shares its host, so its agents may see the other nodes' copies.
+                if cluster.settings.executor.root == nil {
+                    patrolEffects = patrol.operationFinished(result, at: cluster.now)
+                }
                 // A `service` may have turned out to be an init script.
                 units.operationRequested(result.request, unit: nil)
             }
