@@ -31,6 +31,8 @@ struct NodeTasks: Sendable {
     private var clients: [UInt64: RequestID] = [:]
     private var lastClient: UInt64 = 0
     private var schedule = ReadinessSchedule()
+    /// Whether the readiness check that is running may have read a configuration that has changed since.
+    private var isCheckOutdated = false
     /// Oldest first.
     private var outputs: [NodeFinding] = []
 
@@ -70,6 +72,7 @@ struct NodeTasks: Sendable {
 
     mutating func configurationChanged(in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.settings.executor.commandProgram != nil else { return [] }
+        isCheckOutdated = readinessRun != nil
         return [.emit(.arm(.readiness, after: schedule.delayAfterChange))]
     }
 
@@ -146,6 +149,7 @@ struct NodeTasks: Sendable {
             schedule.checked(in: cluster.now - began)
             let effects =
                 isSuccess ? readinessFindings() : [.log(.info, "readiness check: \(Self.reason(for: outcome))")]
+            if isCheckOutdated { return effects + configurationChanged(in: cluster) }
             // Without resources, one check is enough to remove the last gates.
             let hasResources = cluster.configuration.plain.section(.resources)?.children.isEmpty == false
             return effects + (hasResources ? [.emit(.arm(.readiness, after: schedule.interval))] : [])
