@@ -481,3 +481,25 @@ def test_fencer_and_verification_read_the_configuration_as_the_scheduler_does_an
     send_signal(processes(n2, "lockstepd"), signal.SIGSTOP)
     eventually(lambda: runs_app(n1), "the recovery")
     assert lab.fenced() == ["n2"] and wrong.commands == []
+
+
+def test_raritan_px3_is_given_time_to_answer(start_lab):
+    lab = start_lab(2)
+    lab.form_cluster()
+    for host in lab.hosts:
+        # It takes the place of telnet.
+        host.write("/usr/local/bin/px3", """#!/usr/bin/python3
+import os, time
+os.system("stty -echo igncr")
+for prompt in ("", "", "Username: ", "Password: "):
+    input(prompt)
+while (line := input("[My PDU] # ").strip()) != "EXIT":
+    if line == "show outlets":
+        print("\\nOutlet 1:\\nPower state: On\\nOutlet 2:\\nPower state: On")
+        time.sleep(0.5)
+""")
+        host.sh("chmod +x /usr/local/bin/px3")
+    login = "ip=localhost username=admin password=swordfish telnet_path=/usr/local/bin/px3"
+    setup = f"crm fencing setup fence_raritan_px3 {login} n1:plug=1 n2:plug=2 --yes"
+    assert "could not query" in lab.hosts[0].sh(f"! {setup} disable_timeout=true 2>&1")
+    lab.hosts[0].sh(setup)

@@ -66,6 +66,8 @@ package struct KnownFenceAgent: Sendable {
         if Self.hypervisorAgents.contains(name) { power = .sharedWithHost }
         switch name {
         case "ipmilan": defaults = [("lanplus", "1", nil)]
+        // Under a cluster, these take the timeout that is turned off for one that has expired.
+        case "ldom", "raritan_px3": defaults = [("disable_timeout", "false", nil)]
         case "redfish": hostSelector = "systems_uri"
         case "vmware_rest": defaults = [("ssl", "1", nil)]
         case "pve": (defaults, plug) = ([("pve_node_auto", "1", "pve_node")], .isNeverNodeName)
