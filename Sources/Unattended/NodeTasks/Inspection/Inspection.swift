@@ -161,7 +161,8 @@ struct Inspection {
     private func hostNamedData(of application: Application, mounts: [String]) -> [Fact] {
         guard application.needsFixedNames else { return [] }
         let container = application.workload.containerName.flatMap { try? ContainerInspection($0) }
-        let directories = (application.mounts + mounts).uniqued.filter { !unmounted(mounts).contains($0) }
+        let missing = unmounted(mounts)
+        let directories = (application.mounts + mounts).uniqued.filter { !missing.contains($0) }
         return HostNamedData(node, also: container?.generatedHostName).first(under: directories).map {
             [(.hostNamedData, $0)]
         } ?? []

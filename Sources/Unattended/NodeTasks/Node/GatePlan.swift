@@ -67,7 +67,7 @@ struct GatePlan {
             managedScripts.append(agent.unitName)
         }
         addParts()
-        admitEarlierGroupMembers()
+        admitEarlierGroupMembers(among: primitives)
     }
 
     private mutating func addGate(for resource: Resource, present: Set<String>) {
@@ -111,7 +111,8 @@ struct GatePlan {
 
     /// A resource's unit may start that of another resource before the cluster does. In a group, that is safe, because the
     /// later members have stopped on the old node before the earlier ones. Anywhere else, the gate refuses it.
-    private mutating func admitEarlierGroupMembers() {
+    private mutating func admitEarlierGroupMembers(among primitives: [ConfiguredPrimitive]) {
+        lazy var prerequisites = Prerequisites(node, primitives)
         let positions = Dictionary(resources.enumerated().map { ($1.unit, $0) }) { first, _ in first }
         for (position, starter) in resources.enumerated() where gates[starter.unit] != nil {
             for unit in node.units.names(in: ["Wants", "Requires", "BindsTo", "Triggers"], of: starter.unit) {
@@ -124,7 +125,7 @@ struct GatePlan {
                         gates[gate.unit]?.openers.append(starter.unit)
                     }
                 } else if node.units.names(in: ["Requires", "BindsTo"], of: starter.unit).contains(unit),
-                    !areOrdered(started, starter.primitive)
+                    !prerequisites.predecessors(of: starter.primitive).contains(where: { $0.id == started.id })
                 {
                     let detail =
                         "its unit requires \(unit), which only the cluster may start, and no constraint starts that "
@@ -133,9 +134,5 @@ struct GatePlan {
                 }
             }
         }
-    }
-
-    private func areOrdered(_ first: ConfiguredPrimitive, _ then: ConfiguredPrimitive) -> Bool {
-        Prerequisites(node, node.reader.primitives()).predecessors(of: then).contains { $0.id == first.id }
     }
 }

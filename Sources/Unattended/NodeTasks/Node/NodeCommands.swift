@@ -94,7 +94,8 @@ private func changeUnit(_ unit: String, _ change: NodeRequest.UnitChange, _ loca
     case .removeBootLinks: try GateUpdate(local).disarm(unit)
     case .revoke:
         // In this order, no start can come between the look and the revocation.
-        let (grant, hadGrant) = (StartGrant(of: unit), fileExists(StartGrant(of: unit).path))
+        let grant = StartGrant(of: unit)
+        let hadGrant = grant.isGiven
         grant.revoke()
         guard LocalUnits.state(of: unit)?.isAtRest != true else { break }
         if hadGrant { grant.give() }

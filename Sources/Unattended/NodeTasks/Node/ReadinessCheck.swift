@@ -36,8 +36,10 @@ struct ReadinessCheck {
         (self.local, agents) = (local, .ofLocalHost(root: local.root))
         self.node = node
         primitives = node.reader.primitives()
-        mounts = primitives.filter { !node.active.contains($0.id) }.compactMap(node.mountPoint)
-        storage = primitives.compactMap(node.mountPoint)
+        let fileSystems = primitives.compactMap { each in node.mountPoint(of: each).map { (id: each.id, directory: $0) }
+        }
+        mounts = fileSystems.filter { !node.active.contains($0.id) }.map(\.directory)
+        storage = fileSystems.map(\.directory)
         prerequisites = Prerequisites(node, primitives)
     }
 
