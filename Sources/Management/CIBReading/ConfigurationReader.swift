@@ -100,6 +100,11 @@ package struct ConfigurationReader: Sendable {
         return attributes.merging(values(of: state?.child("transient_attributes"), in: "instance_attributes")) { $1 }
     }
 
+    /// The words of the cluster option `acknowledged-risks`.
+    package var acknowledgedRisks: [String] {
+        option("acknowledged-risks")?.split(separator: " ").map(String.init) ?? []
+    }
+
     /// Whether the node or the whole cluster is in maintenance mode.
     package func isInMaintenance(node: String) -> Bool {
         TextValue.isTrue(option("maintenance-mode")) || TextValue.isTrue(attributes(ofNode: node)["maintenance"])

@@ -12,7 +12,7 @@ package enum FencingRisk: String, Sendable, CaseIterable {
     case separatePDUs = "separate-pdus"
 
     static func accepted(in reader: ConfigurationReader) -> Set<FencingRisk> {
-        Set((reader.option("acknowledged-risks") ?? "").split(separator: " ").compactMap { Self(rawValue: String($0)) })
+        Set(reader.acknowledgedRisks.compactMap(Self.init(rawValue:)))
     }
 }
 

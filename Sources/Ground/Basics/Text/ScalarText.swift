@@ -38,6 +38,14 @@ extension StringProtocol {
     }
 }
 
+extension Unicode.Scalar {
+    /// Its number as Unicode writes it, such as `U+00A0`.
+    package var codePointText: String {
+        let digits = String(value, radix: 16, uppercase: true)
+        return "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
+    }
+}
+
 extension Substring {
     /// The text without white space and invisible characters at either end.
     package var trimmed: Substring {

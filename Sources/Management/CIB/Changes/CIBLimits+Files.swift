@@ -61,8 +61,7 @@ extension CIBLimits {
     package static func checkCharacters(of text: String, _ what: @autoclosure () -> String) throws(CIBFailure) {
         if CombiningMarks.areExcessive(in: text) { throw CIBFailure(.malformed, CombiningMarks.complaint) }
         guard let scalar = XMLText.forbiddenCharacter(in: text) else { return }
-        let digits = String(scalar.value, radix: 16, uppercase: true)
-        let name = "U+" + String(repeating: "0", count: 4 - digits.count) + digits
+        let name = scalar.codePointText
         throw CIBFailure(.malformed, "\(what()) contains the character \(name), which the CIB's XML cannot hold")
     }
 

@@ -24,7 +24,7 @@ struct AcknowledgedRisks {
     fileprivate let words: [String]
 
     init(_ reader: ConfigurationReader) {
-        words = reader.option(Self.option)?.split(separator: " ").map(String.init) ?? []
+        words = reader.acknowledgedRisks
     }
 
     func contains(_ risk: Risk) -> Bool { words.contains(risk.rawValue) }

@@ -25,8 +25,7 @@ extension Unicode.Scalar {
 
     /// Returns the refusal of a word that has this character outside quotes.
     func refusal(in place: String, advice literal: String) -> CommandFailure {
-        let digits = String(value, radix: 16, uppercase: true)
-        let code = "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
+        let code = codePointText
         let (what, remedy) =
             if isCurlyQuote {
                 ("the curly quote \(self) (\(code))", "Type a straight quote instead.")

@@ -6,7 +6,7 @@ package enum DataRisk: String, CaseIterable {
     case redisCrash = "redis-crash"
 
     package func isAccepted(in reader: ConfigurationReader) -> Bool {
-        reader.option("acknowledged-risks")?.split(separator: " ").contains(rawValue[...]) == true
+        reader.acknowledgedRisks.contains(rawValue)
     }
 
     /// Returns the command that accepts it.
