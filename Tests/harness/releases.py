@@ -12,7 +12,10 @@ DATA = f"/var/lib/postgresql/{VERSION}/main"
 INSTALL_THIS_BUILD = """#!/bin/sh -e
 cd /usr/share/this-build/
 find usr/bin usr/sbin usr/lib lib -type f | while read -r file; do
-    mkdir -p "/${file%/*}"; cp -p "$file" "/$file.new"; mv "/$file.new" "/$file"
+    mkdir -p "/${file%/*}"; cp -p "$file" "/$file.new"
+    # A monitor of release 1.1.0 fails if its program is replaced while it runs.
+    while [ "$file" = usr/bin/lockstep ] && ! cmp -s "$file" "/$file" && pgrep -f '__postgresql [m]onitor' >/dev/null; do sleep 0.05; done
+    mv "/$file.new" "/$file"
 done
 systemctl daemon-reload
 """

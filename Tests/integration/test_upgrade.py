@@ -163,3 +163,14 @@ def test_programs_stay_callable_while_they_are_installed_again():
     while installation.poll() is None:
         subprocess.run([f"{root}/usr/local/bin/lockstep", "--version"], stdout=subprocess.DEVNULL, check=True)
     assert installation.returncode == 0
+
+
+@pytest.mark.offline
+def test_program_that_was_replaced_while_it_runs_finds_the_installed_ones():
+    """PostgreSQL's agent starts its keeper by that path."""
+    directory = tempfile.mkdtemp()
+    for name in ("lockstep", "lockstep-witness"):
+        shutil.copy(f"{BINARIES}/{name}", directory)
+    with open(f"{directory}/lockstep", "rb") as former:
+        os.rename(shutil.copy(former.name, f"{directory}/new"), former.name)
+        subprocess.run(["lockstep", "witness", "--help"], executable=f"/proc/self/fd/{former.fileno()}", pass_fds=[former.fileno()], check=True)

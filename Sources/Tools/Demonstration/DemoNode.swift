@@ -99,7 +99,7 @@ struct DemoPrograms: Sendable {
     let command: String
 
     init() throws(DemoFailure) {
-        guard let program = linkTarget("/proc/self/exe") else {
+        guard let program = installedProgramPath() else {
             throw DemoFailure("cannot locate lockstepd because /proc/self/exe is not readable")
         }
         command = program

@@ -3,9 +3,7 @@ internal import Linux
 
 /// Replaces this process with `lockstep-witness`. Returns an exit status only if that fails.
 func runWitnessProgram(arguments: [String]) -> Int32 {
-    let own = realpath("/proc/self/exe", nil)
-    defer { free(own) }
-    let path = own.map { String(cString: $0) } ?? ""
+    let path = installedProgramPath() ?? ""
     let beside = path.lastIndex(of: "/").map { [String(path[..<$0]), path[..<$0] + "/../sbin"] } ?? []
     let program = (beside + ["/usr/sbin"]).map { $0 + "/lockstep-witness" }.first { access($0, X_OK) == 0 }
     let failure = Subprocess.execute(program ?? "lockstep-witness", arguments)

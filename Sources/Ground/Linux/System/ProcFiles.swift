@@ -27,9 +27,16 @@ package func linkTarget(_ path: String) -> String? {
     return length > 0 ? String(decoding: buffer[..<length], as: UTF8.self) : nil
 }
 
+/// Returns the path from which this process's executable was started. After an upgrade, the new release is there.
+package func installedProgramPath() -> String? {
+    // The kernel adds this once the file has been replaced.
+    let mark = " (deleted)"
+    return linkTarget("/proc/self/exe").map { $0.hasSuffix(mark) ? String($0.dropLast(mark.count)) : $0 }
+}
+
 /// Returns the directory of this process's executable, followed by its parent directories, innermost first.
 package func directoriesAboveProgram() -> [String] {
-    var parts = (linkTarget("/proc/self/exe") ?? "").split(separator: "/")
+    var parts = (installedProgramPath() ?? "").split(separator: "/")
     var directories: [String] = []
     while parts.popLast() != nil, !parts.isEmpty { directories.append("/" + parts.joined(separator: "/")) }
     return directories

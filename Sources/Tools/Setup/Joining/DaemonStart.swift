@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import CommandSession
 internal import Glibc
+internal import Linux
 internal import ToolSupport
 
 // Starts this node's daemon, with or without systemd.
@@ -63,9 +64,7 @@ func requireStartableDaemon(_ session: Session) throws(CommandFailure) {
 
 /// Returns the path of lockstepd: in this program's directory, or where `make install` puts it.
 private func daemonProgram() throws(CommandFailure) -> String {
-    let own = realpath("/proc/self/exe", nil)
-    defer { free(own) }
-    let path = own.map { String(cString: $0) } ?? ""
+    let path = installedProgramPath() ?? ""
     let directory = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
     let places = [directory + "/lockstepd", directory + "/../sbin/lockstepd", "/usr/sbin/lockstepd"]
     guard let program = places.first(where: { access($0, X_OK) == 0 }) else {

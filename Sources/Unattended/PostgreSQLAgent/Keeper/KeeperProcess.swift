@@ -147,7 +147,7 @@ struct KeeperProcess {
     /// Returns the program that carries out another of the agent's actions, with the same parameters.
     func agent(_ action: String, mode: Subprocess.Mode) -> Subprocess {
         var process = Subprocess(
-            linkTarget("/proc/self/exe") ?? "lockstep", ["__postgresql", action],
+            installedProgramPath() ?? "lockstep", ["__postgresql", action],
             environment: environment.map { "\($0.key)=\($0.value)" }, mode: mode)
         (process.input, process.output, process.errorOutput) = (.null, .null, .null)
         return process
