@@ -64,7 +64,6 @@ extension ApplicationCatalog {
 
 /// Names the applications that stay on a node which has just been removed or added.
 package func warnOfLocalData(on node: String, hasJoined: Bool, _ session: Session) {
-    session.editor.invalidateCachedCIB()
     for application in (try? session.editor.draft().catalog.applications) ?? []
     where NodeName(node).matches(application.home) {
         let (id, advice) = (

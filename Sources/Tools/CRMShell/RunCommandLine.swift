@@ -218,7 +218,6 @@ private func run(_ command: Command, _ words: ArraySlice<String>, _ session: Ses
             "\(subject): unexpected argument \"\(word)\"", advice: "Usage: " + forms.joined(separator: ", or "))
     }
     let before = session.options
-    session.editor.invalidateCachedCIB()
     session.console.forgetMessages()
     defer { session.options = before }
     // A command that runs another program has its own --wait and --timeout, which are those of flock(1). A command's own

@@ -307,7 +307,6 @@ private func move(
         }
     }
     let ids = { () throws(CommandFailure) in
-        session.editor.invalidateCachedCIB()
         return try session.editor.draft().configuration.child("constraints")?.children.compactMap(\.id) ?? []
     }
     let before = try ids()

@@ -35,7 +35,6 @@ package let rollbackCommand = Command(
     while let change = trials.change(version) {
         let awaitsLaterRollback = trials.hasPendingChange(after: version)
         do throws(CommandFailure) {
-            session.editor.invalidateCachedCIB()
             try change.revert("the change", session)
             trials.end(version)
             return logToSystem("rolled back configuration change \(version) because it was not confirmed in time")

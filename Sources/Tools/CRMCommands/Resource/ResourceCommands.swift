@@ -273,7 +273,6 @@ package func restartResources(_ ids: [String], _ session: Session, restoresTarge
     }
     do { try start(ids, roles, session) } catch {
         // If `target-role` was restored and only the start is incomplete, report the error unchanged.
-        session.editor.invalidateCachedCIB()
         if let draft = try? session.editor.draft(), !draft.isAnyStopped(ids) { throw error }
         throw restoreAfterFailedRestart(after: error, ids, roles, session)
     }
@@ -289,7 +288,6 @@ private func start(_ ids: [String], _ roles: [String: String]?, _ session: Sessi
         return try setMeta(
             "target-role", "Started", session, ids, except: session.editor.draft().stoppedMembers(of: ids))
     }
-    session.editor.invalidateCachedCIB()
     try session.editor.edit(checks: false) { draft throws(CommandFailure) in
         for id in draft.resolveTargets(ids) where roles[id] == nil {
             try draft.setValue("target-role", nil, in: "meta_attributes", ofResource: id)

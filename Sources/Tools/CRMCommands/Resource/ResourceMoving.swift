@@ -193,7 +193,6 @@ package func restartInstance(of id: String, on node: String, _ session: Session)
         session.facilities.interruptions.release()
     }
     func lift() throws {
-        session.editor.invalidateCachedCIB()
         try session.editor.edit(checks: false) { $0.removeMoves(of: id, onNode: node, preferencesOnly: false) }
     }
     do { _ = try ban(MoveRequest(session, place), session) } catch {

@@ -69,7 +69,6 @@ struct RollingRestart {
             try restartInstance(of: clone, on: node, session)
             // A service without a health check may die just after a start that looked successful.
             session.facilities.pause(.seconds(2))
-            session.editor.invalidateCachedCIB()
             let status = try session.cluster.status()
             var failure = status.failure(
                 of: clone, on: node, since: before.failures, "did not restart", programName: session.programName)

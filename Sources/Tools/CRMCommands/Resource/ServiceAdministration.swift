@@ -177,7 +177,6 @@ private struct TemporaryMaintenance {
     func end() throws(CommandFailure) {
         guard !targets.isEmpty else { return }
         do throws(CommandFailure) {
-            session.editor.invalidateCachedCIB()
             let local = try session.connection().activity()?.node
             for id in targets {
                 let places: [String?] = nodes[id] ?? []
@@ -187,7 +186,6 @@ private struct TemporaryMaintenance {
             }
             // The scheduler waits for unfinished probes in any case.
             try? session.wait.untilIdle(advice: "", or: isBusyElsewhere)
-            session.editor.invalidateCachedCIB()
             try session.editor.edit(checks: false) { draft throws(CommandFailure) in
                 for id in Set(targets).union(previous.keys).sorted() where draft.resource(id) != nil {
                     try draft.setValue("maintenance", previous[id], in: "meta_attributes", ofResource: id)
@@ -208,7 +206,6 @@ private struct TemporaryMaintenance {
     /// Waits for the cluster, and throws if a resource that was running before is not running now.
     func requireRunningAgain() throws(CommandFailure) {
         try session.wait.untilIdle(advice: "To check progress, run: \(session.programName) status") { activity in
-            session.editor.invalidateCachedCIB()
             guard isBusyElsewhere(activity), let status = try? session.cluster.status() else { return false }
             return wereRunning.allSatisfy { status.resources(named: $0).contains(where: \.isPartlyActive) }
         }

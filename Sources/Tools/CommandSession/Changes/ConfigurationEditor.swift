@@ -14,8 +14,6 @@ package struct ConfigurationEditor {
         fileprivate var additions: PendingAdditions?
         fileprivate var isBatch = false
         fileprivate var hasUnconfirmedChange = false
-        /// The CIB cached for the current command, so that it is read only once and seen consistently.
-        fileprivate var document: CIBDocument?
     }
 
     private let session: Session
@@ -51,14 +49,8 @@ package struct ConfigurationEditor {
 
     /// Returns the current configuration, without the uncommitted changes of a batch.
     private func committedDraft() throws(CommandFailure) -> ConfigurationDraft {
-        if let document = state.document { return ConfigurationDraft(document) }
-        let read = try session.connection().document()
-        state.document = read
-        return ConfigurationDraft(read)
+        ConfigurationDraft(try session.connection().document())
     }
-
-    /// Discards the cached CIB, because a new command is starting or the CIB has changed.
-    package func invalidateCachedCIB() { state.document = nil }
 
     /// Applies `change` to the configuration. In batch mode, the result is held until `commit`; otherwise it is sent to
     /// the cluster immediately.
@@ -83,7 +75,6 @@ package struct ConfigurationEditor {
                 return
             } catch {
                 guard error.code == .outdated, !edited.replaysSavedState, attempt < 5 else { throw error }
-                invalidateCachedCIB()
             }
         }
     }
@@ -137,7 +128,6 @@ package struct ConfigurationEditor {
         try checkChangedAddresses(draft, session)
         try checkChangedMounts(draft, session)
         try session.impact.report(draft, consequences)
-        invalidateCachedCIB()
         try send(plan, of: draft)
         for text in RootPower.warnings(from: draft.base.root, to: draft.edited) { session.console.warnOnce(text) }
         if !checks {

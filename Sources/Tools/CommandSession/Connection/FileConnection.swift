@@ -4,6 +4,7 @@ internal import Basics
 package import CIB
 internal import CorosyncConf
 internal import Glibc
+internal import Linux
 package import ToolSupport
 package import XMLTree
 
@@ -14,8 +15,8 @@ package final class FileConnection: ClusterConnection {
     private let path: String
     private let origin: CIBOrigin
     private let subject: ACLSubject?
-    /// The CIB read from standard input, cached because it can be read only once.
-    private var received: CIBDocument?
+    /// What was last read. It is used again if the file still has these bytes, or is a pipe, which can be read only once.
+    private var last: (bytes: [UInt8], document: CIBDocument)?
 
     /// Creates a connection to the CIB file at `path`.
     ///
@@ -36,11 +37,12 @@ package final class FileConnection: ClusterConnection {
     }
 
     private func wholeDocument() throws(CommandFailure) -> CIBDocument {
-        if let received { return received }
+        if let last, path == "-" || !File.isRegular(path) { return last.document }
         let bytes = try readFile(path)
+        if let last, last.bytes == bytes { return last.document }
         do {
             let document = try CIBDocument(parsing: bytes)
-            if path == "-" { received = document }
+            last = (bytes, document)
             return document
         } catch {
             throw CommandFailure(.dataError, "\(path): \(error)")

@@ -13,6 +13,8 @@ package final class LiveConnection: ClusterConnection {
     private var client: NodeClient
     private let downAdvice: DaemonDownAdvice
     private let warn: (String) -> Void
+    /// The CIB that was last read. It is used again only if the daemon confirms its version.
+    private var lastDocument: CIBDocument?
 
     /// Creates a connection that sends its requests through `client`.
     ///
@@ -28,8 +30,17 @@ package final class LiveConnection: ClusterConnection {
     package var isLive: Bool { true }
 
     package func document() throws(CommandFailure) -> CIBDocument {
+        if let known = lastDocument.take(), let status = try? client.status(), status.phase == .member,
+            status.cibVersion == known.version
+        {
+            lastDocument = known
+            return known
+        }
         let root = try root()
-        do { return try CIBDocument(root) } catch { throw CommandFailure(error) }
+        let document: CIBDocument
+        do { document = try CIBDocument(root) } catch { throw CommandFailure(error) }
+        lastDocument = document
+        return document
     }
 
     package func root() throws(CommandFailure) -> XMLElement {

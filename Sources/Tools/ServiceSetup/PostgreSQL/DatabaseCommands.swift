@@ -126,7 +126,6 @@ private func switchOver(
     session.facilities.interruptions.hold()
     defer { session.facilities.interruptions.release() }
     func setConstraint(_ isPresent: Bool) throws(CommandFailure) {
-        session.editor.invalidateCachedCIB()
         try session.editor.edit(checks: false) { $0.preferPrimary(of: id, on: isPresent ? node : nil) }
     }
     try setConstraint(true)
@@ -218,7 +217,6 @@ private func restart(_ session: Session, _ arguments: Arguments) throws {
         let limit = session.options.waitLimit
         session.options.waitLimit = max(limit, 600)
         defer { session.options.waitLimit = limit }
-        session.editor.invalidateCachedCIB()
         try session.console.muted { try restartInstance(of: watch.id, on: node, session) }
         try watch.awaitReplication(on: [node])
     }

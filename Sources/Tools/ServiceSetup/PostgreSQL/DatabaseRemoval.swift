@@ -81,7 +81,6 @@ func stopAndDelete(_ database: DatabaseOverview, addresses: [String], _ session:
     guard let last = stopped.state.facts.record?.primary else {
         throw CommandFailure(.failure, ClusterFacts.Obstacle.noRecord.reason, advice: advice)
     }
-    session.editor.invalidateCachedCIB()
     try session.editor.edit(checks: false) { draft throws(CommandFailure) in
         for resource in addresses + [database.primitive] { _ = try draft.delete(resource) }
     }

@@ -152,7 +152,6 @@ package struct DatabaseSetup: SetupProcedure {
         session.facilities.interruptions.hold()
         defer { session.facilities.interruptions.release() }
         if own.isRunning { try stopServer(on: source) }
-        session.editor.invalidateCachedCIB()
         try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             for statement in statements { try draft.add(statement) }
         }
@@ -165,7 +164,6 @@ package struct DatabaseSetup: SetupProcedure {
         defer { session.facilities.interruptions.release() }
         var outcome: String
         do {
-            session.editor.invalidateCachedCIB()
             if let database = try DatabaseOverview.all(session).first(where: { $0.id == request.id }) {
                 guard database.primary == nil, database.state.facts.record?.holders == [source] else { return cause }
                 let last = try stopAndDelete(database, addresses: addresses, session)

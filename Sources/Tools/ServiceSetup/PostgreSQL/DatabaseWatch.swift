@@ -51,7 +51,6 @@ struct DatabaseWatch {
     {
         var (quiet, stalled, shown, leastLag) = (0, 0, [NodeReport.State?](), UInt64.max)
         defer { session.console.progress("") }
-        session.editor.invalidateCachedCIB()
         let failures = try session.cluster.status().failures.map(\.changed)
         for poll in 0... {
             let (database, isSettled) = (try read(), try session.connection().activity()?.isSettled == true)
@@ -70,7 +69,6 @@ struct DatabaseWatch {
             (shown, leastLag) = (pending.map(\.state), stalled == 0 ? lag : leastLag)
             let isWorking = !isSettled || isRepairing || pending.contains { $0.state == .starting || $0.lag ?? 0 > 0 }
             quiet = isWorking ? 0 : quiet + 1
-            session.editor.invalidateCachedCIB()
             let status = poll.isMultiple(of: 10) ? try session.cluster.status() : nil
             let hasFailed = status?.failures.contains {
                 $0.name.resource.hasPrefix(database.primitive) && !failures.contains($0.changed)

@@ -58,7 +58,6 @@ struct FailoverTrial {
         if let problem = try client.presentProblem(among: members) { throw problem }
         var refusals: [String] = []
         for node in members where node != origin {
-            session.editor.invalidateCachedCIB()
             var draft = try session.editor.draft()
             try prefer(node, in: &draft)
             let forecast = try Forecast(of: draft, session)
@@ -148,7 +147,6 @@ struct FailoverTrial {
         var (outage, began, arrival) = (Duration.zero, alive, ContinuousClock.Instant?.none)
         defer { session.console.progress("") }
         while true {
-            session.editor.invalidateCachedCIB()
             let (activity, status) = (try session.connection().activity(), try session.cluster.status())
             session.console.progress(activity?.isSettled == false ? activity?.progressText ?? "" : "")
             if let failure = newFailures(in: status, since: earlier).first {
@@ -186,7 +184,6 @@ struct FailoverTrial {
         try? setPreference(origin)
         var quiet = 0
         _ = session.wait.forActivity(within: Int(Self.limit.components.seconds)) { activity in
-            session.editor.invalidateCachedCIB()
             let isBack = (try? session.cluster.status()).map { hasArrived(on: origin, $0) } == true
             quiet = activity.isSettled || isBack ? quiet + 1 : 0
             return quiet == 5
@@ -224,7 +221,6 @@ struct FailoverTrial {
     }
 
     private func setPreference(_ node: String) throws(CommandFailure) {
-        session.editor.invalidateCachedCIB()
         try session.editor.edit(checks: false) { draft throws(CommandFailure) in try prefer(node, in: &draft) }
     }
 
@@ -234,7 +230,6 @@ struct FailoverTrial {
         let date = CivilTime(epoch: now, offset: TimeText.local.offset(now)).text(showsOffset: true).prefix {
             $0 != " "
         }
-        session.editor.invalidateCachedCIB()
         try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             try prefer(nil, in: &draft)
             guard let results else { return }

@@ -53,7 +53,6 @@ struct ProtectProcedure: SetupProcedure {
         if session.console.isTerminal {
             // Anything may have happened while a question was waiting for its answer.
             let planned = survey
-            session.editor.invalidateCachedCIB()
             survey = try planner.survey()
             guard (survey.running, survey.place) == (planned.running, planned.place) else {
                 throw CommandFailure(
@@ -122,7 +121,6 @@ struct ProtectProcedure: SetupProcedure {
 
     private func apply(_ planner: ProtectPlanner, _ survey: NodeSurvey) throws {
         var late: [String] = []
-        session.editor.invalidateCachedCIB()
         try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             late = try planner.writeFirstStep(to: &draft, survey)
         }
@@ -156,7 +154,6 @@ struct ProtectProcedure: SetupProcedure {
     private func awaitResult() throws(CommandFailure) {
         try session.wait.untilIdle(
             advice: "The configuration was changed. To check progress, run: \(session.programName) status")
-        session.editor.invalidateCachedCIB()
     }
 
     private func announce(_ sentence: String) -> String {

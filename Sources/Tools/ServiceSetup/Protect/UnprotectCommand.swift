@@ -145,7 +145,6 @@ package struct UnprotectProcedure: SetupProcedure {
         try session.editor.edit(checks: false) { draft throws(CommandFailure) in ids = try draft.detachApplication(id) }
         let advice = "Nothing was deleted. To find out why, run: \(session.programName) status"
         try stopForRemoval(ids, wereRunning: !nodes.isEmpty, session) { try session.wait.untilIdle(advice: advice) }
-        session.editor.invalidateCachedCIB()
         for resource in ids {
             guard let place = try session.cluster.status().places(of: resource).first else { continue }
             throw CommandFailure(.failure, "\(resource) did not stop on \(place.node)", advice: advice)

@@ -17,7 +17,6 @@ struct ShutdownProgress {
         idlePolls = activity?.activity == .idle && activity?.pendingActions.isEmpty == true ? idlePolls + 1 : 0
         // The cluster also appears idle for a moment before it reacts to the request.
         if idlePolls == 10, let activity {
-            session.editor.invalidateCachedCIB()
             session.console.progress("")
             let warnings = try? shutdownWarnings(session.cluster.status(), activity, programName: session.programName)
             for warning in warnings ?? [] {

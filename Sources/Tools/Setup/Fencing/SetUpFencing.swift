@@ -143,7 +143,6 @@ private func write(_ plan: FencingPlan, _ session: Session) throws(CommandFailur
             }
         }
     } catch {
-        session.editor.invalidateCachedCIB()
         for (device, parameter) in secrets where (try? session.editor.draft())?.resourceIDs.contains(device) == false {
             try? session.connection().perform(.setSecret(resource: device, parameter: parameter.name, value: nil))
         }

@@ -147,7 +147,6 @@ struct WitnessSteps {
 
     /// Sets cluster options, whichever of their names is in use. A value of `nil` removes the option.
     func setClusterOptions(_ options: KeyValuePairs<String, String?>) throws(CommandFailure) {
-        session.editor.invalidateCachedCIB()
         try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             for (name, value) in options where draft.clusterOption(name) != value {
                 for alias in OptionTable.cluster[name]?.names ?? [name] {

@@ -78,7 +78,6 @@ struct WitnessPairRemoval {
 
     private func waitForRecovery() throws(CommandFailure) {
         try session.wait.untilIdle(advice: "\(node) was not removed. To remove it anyway, use --force.")
-        session.editor.invalidateCachedCIB()
         let status = try session.cluster.status()
         guard status.nodes.contains(where: { $0.name == node && $0.isUnclean }) else { return }
         let remedy = status.summary.options.isInMaintenance ? "maintenance off" : "node clearstate \(node)"
