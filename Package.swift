@@ -370,8 +370,8 @@ let tools = [
     library(
         "SimulateCommand",
         [
-            "Agents", "APIClient", "Basics", "CIB", "CorosyncConf", "Linux", "Scheduler", "ToolSupport",
-            "TransitionGraph", "XMLTree", heap,
+            "Agents", "APIClient", "APIMessages", "Basics", "CIB", "CIBReading", "CorosyncConf", "Linux", "Scheduler",
+            "ToolSupport", "TransitionGraph", "XMLTree", heap,
         ]),
     tests(
         "SimulateCommand", ["Basics", "Scheduler", "ToolSupport", "TransitionGraph", "XMLTree"],

@@ -719,6 +719,9 @@ components:
               kind: { enum: [stall, silence], description: "`stall`: its daemon was not scheduled; `silence`: it did not answer" }
               duration_ms: { type: integer }
               seconds_ago: { type: integer }
+        facts:
+          type: string
+          description: What the DC knows in addition to the CIB, which Lockstep's tools give to the scheduler. Its form may change in any release.
         delayed_restarts:
           type: array
           description: The resources that may not start on a node yet, because they keep failing there

@@ -69,6 +69,8 @@ package enum CheckerSelfTest: String, Sendable, CaseIterable {
     case ignoreStops = "ignore-stops"
     /// The scheduler is not told what the nodes hold, nor how deleted resources were defined.
     case trustAgents = "trust-agents"
+    /// The tools are given the CIB, but not what the DC knows in addition to it.
+    case hideFacts = "hide-facts"
     /// A daemon that has crashed in a quiet cluster is restarted too late.
     case restartLate = "restart-late"
     /// The cluster is not told its `migration-limit`.

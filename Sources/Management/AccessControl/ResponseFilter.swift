@@ -77,7 +77,7 @@ extension StatusAccess {
         status.unreleasedWork.removeAll { hides($0.node, $0.resources) }
         status.network?.hideNodes { hides($0) }
         status.defects = status.defects.filter { !hides($0.key) }
-        status.clockDifferences = status.clockDifferences.filter { !hides($0.key) }
+        status.facts = status.facts.visible(nodes: { !hides($0) }, resources: showsHistory)
         status.excludedNodes = status.excludedNodes.filter { !hides($0.key) }
         status.witness = status.witness.map {
             .init(standing: $0.standing, problems: $0.problems.filter { !hides($0.key) })

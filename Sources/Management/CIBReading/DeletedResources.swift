@@ -5,11 +5,11 @@ package import XMLTree
 /// order. The parameters are not here, because they may be secret; each node's inventory has them.
 ///
 /// Every member learns this from the change of its own CIB, keeps it in its journal, and tells the others after a
-/// membership change. The controller puts it into the `status` element of the scheduler's copy of the CIB.
+/// membership change. The scheduler gets it as one of the `ControllerFacts`.
 ///
 /// - Source: docs/development/joining.md, "Deleted resources".
 package struct DeletedResources: Sendable, Equatable {
-    private static let elementName = "deleted_resources"
+    package static let elementName = "deleted_resources"
 
     /// The `operations` element of each primitive, with templates and defaults applied.
     private var definitions: [String: XMLElement] = [:]
@@ -41,8 +41,16 @@ package struct DeletedResources: Sendable, Equatable {
     /// Returns a deleted primitive's `operations` element, which has only its stop and its demotion.
     package func operations(of primitive: String) -> XMLElement? { definitions[primitive] }
 
+    /// Follows a change of the configuration.
+    package mutating func resourcesChanged(
+        from former: ConfigurationReader, to present: ConfigurationReader, isConfigured: (String) -> Bool
+    ) {
+        rememberDeleted(from: former, isConfigured: isConfigured)
+        rememberFormerAgents(from: former, to: present)
+    }
+
     /// Remembers the primitives of a former configuration that are no longer configured, and forgets those that are back.
-    package mutating func configurationChanged(from former: ConfigurationReader, isConfigured: (String) -> Bool) {
+    private mutating func rememberDeleted(from former: ConfigurationReader, isConfigured: (String) -> Bool) {
         forget(where: isConfigured)
         let gone = former.primitives { !isConfigured($0.id ?? "") }
         if gone.isEmpty { return }
@@ -51,7 +59,7 @@ package struct DeletedResources: Sendable, Equatable {
     }
 
     /// Remembers the primitives that have kept their IDs but have got other agents, each under its `name(of:)`.
-    package mutating func agentsChanged(from former: ConfigurationReader, to present: ConfigurationReader) {
+    private mutating func rememberFormerAgents(from former: ConfigurationReader, to present: ConfigurationReader) {
         var agents: [String: [String?]] = [:]
         func agent(_ element: XMLElement) -> [String?] { [element["class"], element["provider"], element["type"]] }
         _ = present.primitives { element in

@@ -12,18 +12,26 @@ package import XMLTree
 /// `ResourceHold`.
 package struct Inventory: Sendable, Equatable {
     private var items: [String: InventoryItem] = [:]
+    /// The resources whose failures come from a daemon that has crashed, until the node has joined.
+    private var inheritedFailures: Set<String> = []
 
     package init() {}
 
     /// Creates the inventory that an earlier daemon on this host has left in the journal. Damaged entries are ignored,
     /// and their resources are found by probes if they are configured.
     ///
-    /// - Parameter isOfFormerCluster: Whether the host has left the cluster that started the resources. The new one
-    ///   must not stop those that it does not know.
-    package init(journal texts: [String], isOfFormerCluster: Bool = false) {
+    /// - Parameters:
+    ///   - followsCrash: Whether failures are kept as they are, so that `on-fail` keeps its effect.
+    ///   - isOfFormerCluster: Whether the host has left the cluster that started the resources. The new one must not stop
+    ///     those that it does not know.
+    package init(journal texts: [String], followsCrash: Bool = false, isOfFormerCluster: Bool = false) {
         for element in texts.compactMap({ try? XMLElement(parsing: $0) }) {
             guard let id = element.id, var item = InventoryItem(element) else { continue }
-            item.inherit(doubts: true)
+            if followsCrash, item.inheritWithFailure() {
+                inheritedFailures.insert(id)
+            } else {
+                item.inherit(doubts: true)
+            }
             item.isReleased = item.isReleased || isOfFormerCluster
             items[id] = item
         }
@@ -66,13 +74,15 @@ package struct Inventory: Sendable, Equatable {
     ///
     /// - Parameters:
     ///   - isIncluded: Selects resources by ID.
+    ///   - hasAllFailures: Whether to include the recovered failures that the node's CIB lacks.
     ///   - recorded: Returns a resource's history in the node's CIB.
     package func history(
-        of isIncluded: (String) -> Bool = { _ in true }, recorded: (String) -> XMLElement?
+        of isIncluded: (String) -> Bool = { _ in true }, hasAllFailures: Bool = false, recorded: (String) -> XMLElement?
     ) -> [XMLElement] {
         items.filter { !$0.value.isReleased && isIncluded($0.key) }.sorted { $0.key < $1.key }.compactMap {
             id, item in
-            guard var element = item.element(id: id, recorded: recorded(id)) else { return nil }
+            guard var element = item.element(id: id, recorded: hasAllFailures ? item.stored(id: id) : recorded(id))
+            else { return nil }
             if item.mayBeVerified { element[UnverifiedHistory.attribute] = "true" }
             return element
         }
@@ -82,7 +92,22 @@ package struct Inventory: Sendable, Equatable {
     /// crashes: if they had to be placed again, balancing the nodes' load could move services.
     package var fenceDevices: [String] { items.filter { $1.agent.standard == .stonith && $1.isSteady }.keys.sorted() }
 
-    package mutating func remove(_ resource: String) { items[resource] = nil }
+    mutating func remove(_ resource: String) { items[resource] = nil }
+
+    /// Drops what only a crash passes on: fence devices, and resources that have stopped. Returns what the journal must note.
+    package mutating func removeWhatEndsWithAnExit() -> [JournalNote] {
+        let ended = Set(fenceDevices + items.filter { !$1.needsStop }.keys).sorted()
+        for id in ended { items[id] = nil }
+        return ended.map { .stopped($0) }
+    }
+
+    /// Drops the inherited failures that have been cleaned up or have expired. Returns what the journal must note.
+    ///
+    /// - Parameter failed: The resources that still have a fail count here.
+    mutating func confirmInheritedFailures(failed: Set<String>) -> [JournalNote] {
+        exchange(&inheritedFailures, with: []).sorted().filter { failed.isDisjoint(with: [$0, baseName($0)]) }
+            .compactMap { id in update(id) { $0.inherit(doubts: true) } }
+    }
 
     /// Changes a resource's item, and drops it if it is no longer needed. Returns what the journal must remember.
     ///
@@ -95,7 +120,8 @@ package struct Inventory: Sendable, Equatable {
         change(&item)
         items[resource] = item.isWorthKeeping ? item : nil
         if item == old { return nil }
-        if item.agent.standard == .stonith ? item.isSteady : !item.endsWithDaemon && item.needsStop {
+        if item.agent.standard == .stonith ? item.isSteady : !item.endsWithDaemon && (item.needsStop || item.hasFailure)
+        {
             return .active(resource, item: item.stored(id: resource).compact())
         }
         return old?.agent.isConnection == false ? .stopped(resource) : nil

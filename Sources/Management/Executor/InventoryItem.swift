@@ -71,6 +71,9 @@ struct InventoryItem: Sendable, Equatable {
     /// Whether a probe could not tell the cluster everything that the item does.
     var isWorthKeeping: Bool { needsStop || records.contains(where: \.outlastsStop) }
 
+    /// Whether an action or a recurring monitor has failed, even if the resource has been recovered since.
+    var hasFailure: Bool { records.contains { $0.isLastFailure && $0.isFailure && !$0.isProbe } }
+
     /// Whether it ends with the daemon, as fence devices and connections to remote nodes do.
     var endsWithDaemon: Bool { agent.endsWithDaemon }
 
@@ -275,6 +278,19 @@ struct InventoryItem: Sendable, Equatable {
         if problem != nil || records.isEmpty || last.isRecurringOperation {
             recordProbe(replacing: last, problem: doubts ? problem : nil)
         }
+    }
+
+    /// Like `inherit`, but keeps the last failure as it is. Returns `false`, and changes nothing, if there is none to keep or an
+    /// action has been left unfinished.
+    mutating func inheritWithFailure() -> Bool {
+        let remaining = history.filter { !$0.isRecurringOperation || $0.isLastFailure }
+        // Without the monitor's later success, a failure that it has undone would count again.
+        guard hasFailure, !endsWithDaemon, !remaining.contains(where: \.isPendingOperation),
+            lastAction(in: remaining).map({ $0["operation"] != "migrate_to" }) == true,
+            unrecoveredFailure(in: remaining) == nil || unrecoveredFailure(in: history) != nil
+        else { return false }
+        records.removeAll { $0.isRecurringOperation && !$0.isLastFailure }
+        return true
     }
 
     /// Records a probe that has found the resource as the item has it, or has failed if there is a `problem`.

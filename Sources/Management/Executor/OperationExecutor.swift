@@ -33,6 +33,8 @@ package struct OperationExecutor: Sendable {
         case migrationBegan(OperationRequest)
         /// The connection to a remote node has ended without an operation, because another member has taken it over.
         case endedElsewhere(resource: String)
+        /// The node is about to report its inventory. It still has fail counts for these resources.
+        case joined(failed: Set<String>)
         /// The CIB lacks the last result of this recurring operation, so the next one must be reported in any case.
         case reportWanted(OperationKey)
         /// The node is leaving the cluster. Recurring and queued operations are cancelled.
@@ -141,6 +143,7 @@ package struct OperationExecutor: Sendable {
         case .historyForgotten(let resource, let isDeleted):
             let notes = updateInventory(resource) { $0.clearFailures(isDeleted: isDeleted) }
             return notes + (resources[resource]?.cancelRecurring() ?? [])
+        case .joined(let failed): return inventory.confirmInheritedFailures(failed: failed).map { .note($0) }
         case .migrationBegan(let request): return expect(request, moment)
         case .endedElsewhere(let resource):
             inventory.remove(resource)

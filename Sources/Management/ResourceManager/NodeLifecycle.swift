@@ -102,6 +102,24 @@ struct NodeLifecycle: Sendable {
         return hadShutdownAttribute && !hasAttribute ? setShutdownAttribute(in: cluster) : []
     }
 
+    /// - Parameter limit: The cluster option `shutdown-escalation`.
+    mutating func shutdownTimedOut(after limit: Duration) -> [ComponentEffect] {
+        // A node that has finished must not be fenced because another one is slow.
+        if shutdown.stopWaitingToLeaveLast() {
+            return [
+                .log(.warning, "other nodes are still shutting down after \(limit.timeText): leaving before them"),
+                .emit(.arm(.shutdownEscalation, after: limit)),
+            ]
+        }
+        return [
+            .log(
+                .error,
+                "the clean shutdown did not finish within \(limit.timeText) (shutdown-escalation): exiting with resources "
+                    + "or lock holders still active"),
+            .exit(.failed("clean shutdown took longer than shutdown-escalation")),
+        ]
+    }
+
     /// Records the DC's permission to leave.
     ///
     /// - Parameter lastChange: The newest CIB change that this node has submitted.

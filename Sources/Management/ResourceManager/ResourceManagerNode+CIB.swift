@@ -120,13 +120,8 @@ extension ResourceManagerNode {
     mutating func loadConfiguration() {
         let former = configuration.running.plain.configuration
         perform(configuration.load(document))
-        if former.child("resources") != configuration.running.plain.section(.resources) {
-            let (reader, dependencies) = (cluster.reader(of: former), configuration.dependencies)
-            updateDeletedResources { [present = cluster.reader] in
-                $0.configurationChanged(from: reader, isConfigured: dependencies.knows)
-                $0.agentsChanged(from: reader, to: present)
-            }
-        }
+        let (dependencies, view) = (configuration.dependencies, cluster)
+        perform(configuration.deleted.configurationChanged(from: former, dependencies, in: view))
         evaluateRules()
         transitions.maintenance.configurationChanged(in: cluster)
         perform(operations.configurationChanged(transitions.maintenance, in: cluster))

@@ -1,7 +1,9 @@
+import Agents
 import Basics
 import CIB
 import Executor
 import Replication
+import XMLTree
 
 // Routes the steps of joining. See `Joining`.
 extension ResourceManagerNode {
@@ -44,6 +46,7 @@ extension ResourceManagerNode {
         }
         let own = JoinReport(of: settings.node, membership.joining.before, in: cluster)
         for resource in own.cleanedResources { tellExecutor(of: nil, .historyForgotten(resource: resource)) }
+        tellExecutor(of: nil, .joined(failed: own.resourcesWithFailCounts))
         edits += own.operations(from: operations.inventory)
         change(edits + NodeStates.joined(settings.node), for: .joinReport)
     }
@@ -59,6 +62,14 @@ extension ResourceManagerNode {
         if failure.code != .superseded {
             exit(.failed("cannot report this node's resources to the cluster: \(failure)"))
         }
+    }
+
+    /// Writes this node's transient attributes to the journal if they have changed, and the CIB has all of them.
+    mutating func rememberAttributes() {
+        guard let state = membership.joining.completeState(in: cluster),
+            let changed = attributes.inheritanceIfChanged(state, of: settings.node)
+        else { return }
+        emit(.noteInJournal(.remember(.attributes, changed.element.compact())))
     }
 
     private mutating func dropConnection(to name: String) {

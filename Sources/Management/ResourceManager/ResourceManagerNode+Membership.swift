@@ -57,7 +57,7 @@ extension ResourceManagerNode {
         }
         membership.joining.membershipSettled(
             holders: replica.holders, controller: dc, haveAllCrashed: membership.haveAllCrashed, in: cluster)
-        shareDeletedResources()
+        perform(configuration.deleted.announcement)
         perform(membership.publishChanges(controller: dc, causes: detection.takeCauses(), in: cluster))
         let (effects, messages) = fencing.membershipSettled(
             membership.fencingMembers(in: cluster), controller: dc, in: cluster)
@@ -96,6 +96,22 @@ extension ResourceManagerNode {
         } else {
             control(.activated(transitionUUID: TransitionTracker.uuid(in: cluster)))
         }
+    }
+
+    /// Routes the steps of `CrashRecovery` that follow a membership change.
+    private mutating func recoverFromCrash() {
+        perform(membership.crash.membershipSettled(in: cluster))
+        let down = CrashRecovery.downNodes(hellos: membership.hellos, in: cluster)
+        guard !down.isEmpty else { return }
+        report(.info, "continuing without \(down.map(\.name).joined(separator: ", ")), as before the crash")
+        for node in down {
+            fencing.recallAsDown(node.name)
+            membership.nodeWasFenced(node.id)
+        }
+        tellReplica(.othersAreDown(isOnlyCIB))
+        if isSettledDC { change(down.flatMap(NodeStates.departed), for: .verdict) }
+        quorum.endInitialWait()
+        if quorum.view?.isOnlyWaitingForAll == true { emit(.messaging(.cancelWaitForAll)) }
     }
 
     // MARK: - Quorum

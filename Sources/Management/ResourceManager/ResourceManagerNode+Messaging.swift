@@ -14,7 +14,7 @@ extension ResourceManagerNode {
         case .groupChanged(let group): if group.group == .resourceManager { admit(event) }
         case .messageDelivered(let message): if message.group == .resourceManager { admit(event) }
         case .quorumChanged(let view):
-            // What was held back belongs to earlier rings.
+            // What was deferred belongs to earlier rings.
             endRestartWait(in: view)
             quorum.ringChanged(view)
             updateQuorum()
@@ -26,10 +26,10 @@ extension ResourceManagerNode {
         }
     }
 
-    /// Handles an event of the resource managers' group, unless `RestartWait` holds it back.
+    /// Handles an event of the resource managers' group, unless `RestartWait` defers it.
     private mutating func admit(_ event: MessagingEvent) {
         let wasWaiting = membership.restarts.isWaiting
-        guard membership.restarts.holds(event, members: channel.view?.members ?? []) else { return deliver(event) }
+        guard membership.restarts.defers(event, members: channel.view?.members ?? []) else { return deliver(event) }
         endRestartWait(in: quorum.view)
         guard membership.restarts.isWaiting, !wasWaiting else { return }
         // A member that is not waiting must not take this one for hung.
@@ -153,14 +153,14 @@ extension ResourceManagerNode {
             updateResourceCount()
             if activity == .idle {
                 transitions.maintenance.clusterIsIdle()
-                forgetStoppedResources()
+                let (view, running) = (cluster, operations.resourcesThatMayRun)
+                perform(configuration.deleted.clusterIsIdle(mayRunHere: running, in: view))
+                shareFacts()
             }
         case .deletedResources(let element):
             let dependencies = configuration.dependencies
-            updateDeletedResources {
-                $0.merge(DeletedResources(element))
-                $0.forget(where: dependencies.knows)
-            }
+            perform(configuration.deleted.delivered(element, dependencies))
+        case .facts(let element): if isFromDC { transitions.facts.delivered(element) }
         case .retriesPlanned(let retries): if isFromDC { transitions.retriesPlanned(retries, at: now) }
         case .reloadService(let reload): perform(reload.delivered(in: cluster))
         case .serviceReloaded(let key, let failure):

@@ -14,20 +14,6 @@ extension ResourceManagerNode {
                 network: detection.network.condition(at: now), in: cluster))
     }
 
-    mutating func shutdownTimedOut() {
-        let limit = configuration.options.shutdownEscalation
-        // A node that has finished must not be fenced because another one is slow.
-        if lifecycle.shutdown.stopWaitingToLeaveLast() {
-            report(.warning, "other nodes are still shutting down after \(limit.timeText): leaving before them")
-            return perform([.emit(.arm(.shutdownEscalation, after: limit))])
-        }
-        report(
-            .error,
-            "the clean shutdown did not finish within \(limit.timeText) (shutdown-escalation): exiting with resources "
-                + "or lock holders still active")
-        exit(.failed("clean shutdown took longer than shutdown-escalation"))
-    }
-
     mutating func shutdownPermitted() {
         // A client may have set this node's `shutdown` attribute on another node.
         beginShutdown()

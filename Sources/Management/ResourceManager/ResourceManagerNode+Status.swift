@@ -37,7 +37,7 @@ extension ResourceManagerNode {
         status.disabledAtBoot = health.disabledAtBoot.sorted().map { cluster.name(of: $0) }
         status.defects = health.defects(in: cluster)
         status.findings = health.findings.all(in: cluster)
-        status.clockDifferences = health.clockDifferences(in: cluster)
+        status.facts = transitions.facts.current(own: ownFacts, isDC: isSettledDC)
         detection.addState(to: &status, in: cluster)
         status.witness = quorum.view?.witness.map {
             .init(standing: $0, problems: detection.witnessProblems(in: cluster))

@@ -47,18 +47,11 @@ package struct ResourceManagerNode: Sendable {
 
     package init(settings: ManagerSettings, cryptography: (any GroupCryptography)? = nil) {
         configuration = ActiveConfiguration(settings: settings)
-        var settings = settings
-        // Fence devices end with the daemon, unless it has crashed.
-        for device in settings.executor.inventory.fenceDevices where settings.crashReport == nil {
-            settings.executor.inventory.remove(device)
-            pending.append(.noteInJournal(.stopped(device)))
-        }
-        settings.fencer.startedDevices = Set(settings.executor.inventory.fenceDevices)
         channel = GroupChannel(member: settings.member, settings: settings.replication, cryptography: cryptography)
         replica = CIBReplica(member: settings.member, document: CIBDocument(), storedVersion: nil)
         membership = ClusterMembership(own: settings.member)
         controller = Controller(lastSchedule: settings.lastSchedule)
-        operations = OperationRunner(settings: settings.executor)
+        operations = OperationRunner(settings: settings.executor, inheriting: settings.inheritance)
         remotes = RemoteNodes(host: settings.nodeName, defaultPort: settings.remotePort)
         fencing = ClusterFencing(settings: settings)
     }
@@ -201,7 +194,11 @@ package struct ResourceManagerNode: Sendable {
         // The messaging layer may have reported quorum already.
         if let view = quorum.view { tellReplica(.quorumChanged(view)) }
         membership.start(as: settings.member, incarnation: incarnation)
-        inheritMemories()
+        membership.crash = CrashRecovery(settings.inheritance)
+        if let inherited = settings.inheritance.attributes {
+            attributes.inherit(inherited, of: settings.node)
+            membership.joining.inherit(inherited.state(of: cluster.named(settings.node)))
+        }
         loadConfiguration()
         alerts.outages.cibChanged(nil, in: cluster)
         emit(.messaging(.join(.resourceManager)))
@@ -228,7 +225,7 @@ package struct ResourceManagerNode: Sendable {
         case .pacemakerGrace: perform(pacemaker.graceEnded(in: cluster))
         case .store: tellReplica(.storeTimedOut)
         case .departure: exit(lifecycle.phase == .departing ? .shutDown : .shutDownBeforeJoining)
-        case .shutdownEscalation: shutdownTimedOut()
+        case .shutdownEscalation: perform(lifecycle.shutdownTimedOut(after: configuration.options.shutdownEscalation))
         case .executor(let timer, let remote):
             if !isRecorded(timer.operation, on: remote) { tellExecutor(of: remote, .reportWanted(timer.operation)) }
             tellExecutor(of: remote, .timerFired(timer))
@@ -301,9 +298,10 @@ package struct ResourceManagerNode: Sendable {
     ///
     /// - Parameter remote: The name of a remote node, or `nil` for this node's executor.
     mutating func tellExecutor(of remote: String?, _ event: OperationExecutor.Event) {
+        let policy = CrashRecovery.interruptionPolicy(haveAllCrashed: membership.haveAllCrashed, in: cluster)
         let effects =
             remote.map { remotes.tellExecutor(of: $0, event, at: now, wallTime: wallTime) }
-            ?? operations.tellExecutor(event, policy: interruptionPolicy, at: now, wallTime: wallTime)
+            ?? operations.tellExecutor(event, policy: policy, at: now, wallTime: wallTime)
         for effect in effects {
             let isConnected = remote.map { remotes.isConnected(to: $0) } ?? true
             perform(

@@ -11,7 +11,8 @@ package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
     let requiredPlan: ActionPlan = planRequiredActions(cluster, constraints, &shared)
     let placement: Placement = place(cluster, constraints, &shared)
     let plan: ActionPlan = planActions(cluster, placement, requiredPlan, &shared)
-    let graph: TransitionGraph = buildGraph(cluster, plan, &shared)
+    var graph: TransitionGraph = buildGraph(cluster, plan, &shared)
+    graph.allowTimeoutsOfFormerAgents(cluster)
     let ordered: TransitionGraph = addSafetyOrderings(to: graph, cluster, plan)
     return report(cluster, plan, ordered, shared)
 }

@@ -16,6 +16,11 @@ package struct SchedulerInput: Sendable {
         self.now = now
         self.options = options
     }
+
+    package init(cib: XMLElement, at clock: CivilClock, options: SchedulerOptions = SchedulerOptions()) {
+        self.init(cib: cib, now: clock.now, options: options)
+        utcOffset = clock.offset
+    }
 }
 
 /// Scheduler options that do not come from the CIB.

@@ -461,7 +461,6 @@ extension Node {
         managerSettings.watchdog = settings.watchdogLimits
         managerSettings.host = host
         managerSettings.isVirtualMachine = isVirtualMachine(root: settings.directory.root)
-        managerSettings.crashReport = crashes?.reportOfPredecessor
         managerSettings.restartWait =
             cluster.effectiveToken + cluster.totem.effectiveConsensus(nodeCount: cluster.nodes.count)
         let interrupted = journal.endInterruptedActions()
@@ -471,19 +470,16 @@ extension Node {
             )
         }
         managerSettings.executor.commandProgram = AgentSearchPaths.commandProgram
-        managerSettings.executor.interruptedActions = interrupted
-        managerSettings.executor.inventory = Inventory(journal: journal.inventory(), isOfFormerCluster: isNewCluster)
-        if isNewCluster { managerSettings.executor.inventory.releases.forEach(journal.note) }
-        for memory in [JournalNote.Memory.attributes, .deletedResources, .downNodes] {
-            if isNewCluster { journal.note(.remember(memory, "")) }
-            managerSettings.memories[memory] = journal.memory(memory)
-        }
+        managerSettings.inheritance = Inheritance(
+            items: journal.inventory(), interruptedActions: interrupted, crashReport: crashes?.reportOfPredecessor,
+            isOfFormerCluster: isNewCluster, memory: journal.memory)
+        managerSettings.inheritance.corrections.forEach(journal.note)
         managerSettings.replication.release = lockstepVersion
         managerSettings.replication.memberTimeout = cluster.lockstep.memberTimeout
         managerSettings.processors = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
         // A daemon that only replaces another, whose resources are still running, keeps the node's state.
         let isReplacement =
-            managerSettings.crashReport != nil
+            managerSettings.inheritance.crashReport != nil
             || [settings.directory.upgradeRecord, settings.directory.migrationRecord].contains(where: File.isRegular)
         if !isReplacement { managerSettings.startsInStandby = PacemakerEnvironment.present.startsInStandby }
         managerSettings.remotePort = PacemakerEnvironment.present.remotePort ?? managerSettings.remotePort

@@ -31,7 +31,7 @@ private func schedule(_ document: XMLElement, _ options: SimulateOptions, _ outp
     let clock = EffectiveClock(document, options, Int64(time(nil)), saysOriginal: false, &output)
     var choices = SchedulerOptions(collectsScores: options.showsScores)
     choices.collectsUtilization = options.showsUtilization
-    let result = schedule(SchedulerInput(cib: document, now: clock.now, options: choices))
+    let result = schedule(SchedulerInput(cib: document, at: CivilClock(local: clock.now), options: choices))
     for entry in result.scores { output.item(entry.text, entry.element) }
 }
 

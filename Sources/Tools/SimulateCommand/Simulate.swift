@@ -162,7 +162,8 @@ private struct SimulationRun {
         choices.reportsDetails =
             options.showsAttributes || options.showsFailCounts || !options.injections.operations.isEmpty
         // Upgrade only the scheduler's copy, so that saved CIBs keep the user's original syntax.
-        return SchedulerInput(cib: CIBDocument.upgradedRoot(of: cib.document), now: clock.now, options: choices)
+        return SchedulerInput(
+            cib: CIBDocument.upgradedRoot(of: cib.document), at: CivilClock(local: clock.now), options: choices)
     }
 
     private func report(

@@ -1,4 +1,4 @@
-internal import Basics
+package import Basics
 internal import Glibc
 
 /// Formats timestamps for the tools in a given time zone.
@@ -59,3 +59,8 @@ private struct CalendarDate {
 }
 
 private func digits(_ number: Int64, _ width: Int = 2) -> String { String(number).leftPadded(to: width, with: "0") }
+
+extension CivilClock {
+    /// Creates the clock of this host's time zone at a moment.
+    package init(local time: WallTime) { self.init(now: time, offset: TimeText.local.offset(time.seconds)) }
+}

@@ -79,6 +79,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case honestAnswers = "honest answers"
         /// After the loss of a node, exactly those resources run for which `check survive` had predicted that.
         case truePredictions = "true predictions"
+        /// A tool on any member predicts the plan that the DC computes.
+        case samePlan = "same plan"
         /// The recorded outages and the notifications match what a client would have seen.
         case trueOutages = "true outages"
         /// After the faults stop, all nodes have the same CIB.

@@ -63,7 +63,7 @@ struct MergeRule: Sendable {
         return table[Int(members.bits) | Int(ring.bits) << 3 | flags | Int(withIntactDisks.bits) << 9]
     }
 
-    /// Returns the current rules, as implemented by `CIBReplica` and `InitialSyncGate`. Setting a flag to `false`
+    /// Returns the current rules, as implemented by `CIBReplica` and `InitialSync`. Setting a flag to `false`
     /// disables one safeguard:
     ///
     /// - Parameters:

@@ -76,9 +76,9 @@ struct SurvivalChecker {
     }
 
     private func predict(lossOf victim: Int, withPower: Bool) -> [String: Bool]? {
-        guard let core = cluster.nodes[victim].manager?.core, let file = cluster.nodes[victim].file else { return nil }
-        let input = SchedulerInput(
-            cib: NormalizedConfiguration(core.document).snapshot(of: core.document), now: cluster.wallTime(on: victim))
+        guard let core = cluster.nodes[victim].manager?.core, let file = cluster.nodes[victim].file,
+            let input = cluster.toolInput(on: victim, at: cluster.wallTime(on: victim))
+        else { return nil }
         let isPowerConsidered = withPower && cluster.options.selfTest != .ignorePowerLoss
         var settings = file.settings
         settings.resources.fencesByWatchdog = cluster.watchdogFencingTimeouts != nil

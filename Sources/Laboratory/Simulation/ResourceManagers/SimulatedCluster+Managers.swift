@@ -41,14 +41,15 @@ extension SimulatedCluster {
         // Short enough that it often expires while the faults continue.
         settings.lateNodeGrace = token * 2
         let hosts = randomOperator?.hosts
-        settings.executor.interruptedActions = nodes[node].machine.actions.endInterrupted {
-            hosts?.drawFate() ?? .killed
-        }
-        settings.executor.inventory = Inventory(journal: Array(nodes[node].machine.actions.inventory.values))
-        settings.memories = nodes[node].machine.actions.memories
-        settings.restartWait = token * 22 / 10
+        let interrupted = nodes[node].machine.actions.endInterrupted { hosts?.drawFate() ?? .killed }
+        let journal = nodes[node].machine.actions
         // As `CrashRecord` does. A daemon that it keeps down is one of the simulated faults anyway.
-        settings.crashReport = settings.memories[.daemon]
+        settings.inheritance = Inheritance(
+            items: Array(journal.inventory.values), interruptedActions: interrupted,
+            crashReport: journal.memories[.daemon]
+        ) { journal.memories[$0] }
+        for note in settings.inheritance.corrections { nodes[node].machine.actions.note(note) }
+        settings.restartWait = token * 22 / 10
         nodes[node].machine.actions.note(.remember(.daemon, "crash-daemon.txt"))
         nodes[node].lastMember = member
         nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
@@ -167,6 +168,7 @@ extension SimulatedCluster {
         case .watchResource, .unwatchResource: break  // `breakResource` reports events for all resources.
         case .computeSchedule(let id, let snapshot, let time):
             nodes[node].manager?.wantedSchedule = id
+            checkPrediction(of: SchedulerInput(cib: snapshot, now: time), on: node)
             scheduleForManager(
                 node, .scheduleDone(id, SchedulerInput(cib: snapshot, now: time)),
                 after: generator.duration(in: .milliseconds(1)...(.milliseconds(10))))

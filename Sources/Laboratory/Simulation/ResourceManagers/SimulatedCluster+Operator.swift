@@ -196,6 +196,7 @@ extension SimulatedCluster {
     func checkReplicas() {
         let documents = nodes.compactMap { node in node.manager.map { (node: node.id, document: $0.core.document) } }
         violations += cibChecker.violations(documents, at: now)
+        checkPredictionsOfMembers()
     }
 
     /// Powers off a node while the fence device is broken. The cluster must recover fully once the device works again.

@@ -85,6 +85,7 @@ struct DefectSearch: Sendable {
         Self(.forgetDocuments, fails: .durability, in: .cluster),
         Self(.deafenManager, fails: .equalReplicas, .convergence, in: .cluster),
         Self(.ignoreStops, fails: .truth, in: .randomOperator),
+        Self(.hideFacts, fails: .samePlan, in: .randomOperator, from: 1),
         Self(.trustAgents, fails: .restraint, in: .randomOperator, from: 84),
         Self(.trustAgents, fails: .stoppedAsDefined, in: .longOperator, from: 29),
         Self(.hideMigrationLimit, fails: .actionLimits, in: .longOperator),

@@ -94,8 +94,8 @@ package struct NodeStatus: Sendable, Equatable {
     package var lacksDeviceVotes = false
     /// Whether the node's packets are neither authenticated nor encrypted with a cluster key.
     package var lacksKey = false
-    /// How many seconds each member's clock is ahead of this node's, by node name. Small differences are omitted.
-    package var clockDifferences: [String: Int64] = [:]
+    /// What the scheduler needs in addition to the CIB. See `ClusterPicture`.
+    package var facts = ControllerFacts()
     /// The effective token timeout, or `nil` if Corosync is the messaging layer.
     package var tokenTimeout: Duration?
     package var pauses: [Pause] = []
@@ -150,6 +150,12 @@ package struct NodeStatus: Sendable, Equatable {
     package var node: String { localNode.name }
     /// The names of the members.
     package var members: [String] { memberNodes.map(\.name) }
+
+    /// How many seconds each member's clock is ahead of this node's, by node name. Small differences are omitted.
+    package var clockDifferences: [String: Int64] {
+        get { facts.clockDifferences }
+        set { facts.clockDifferences = newValue }
+    }
 
     /// Returns the services that have an outage of this kind, sorted.
     package func services(_ kind: OutageKind) -> [String] { outages.filter { $0.value == kind }.keys.sorted() }

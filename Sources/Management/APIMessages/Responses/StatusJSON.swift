@@ -3,6 +3,7 @@ internal import CIB
 internal import Fencing
 internal import JSONText
 internal import NetworkConditions
+internal import XMLTree
 
 // The JSON forms of `GET /v1/status` and `GET /v1/fencing`, in both directions.
 
@@ -53,7 +54,7 @@ extension NodeStatus {
             "spare_votes": spareVotes.map { .integer(Int64($0)) }, "network": network?.json,
             "controller": controller.map(JSON.string) ?? .null, "activity": activity,
             "pending": .array(pending), "fencing": .array(fencing.map(\.json)),
-            "cib": .string(cibVersion.description),
+            "cib": .string(cibVersion.description), "facts": .string(facts.element.compact()),
         ])
     }
 
@@ -107,6 +108,9 @@ extension NodeStatus {
         network = json["network"].map(NetworkCondition.init)
         diskFailures = DiskFailure.all(in: json)
         acceptsDurableChanges = json["durable"]?.bool
+        if let text = json["facts"]?.string, let element = try? XMLElement(parsing: text) {
+            facts = ControllerFacts(element)
+        }
         if case .object(let nodes) = json["clocks"] {
             for node in nodes { clockDifferences[node.name] = node.value.integer }
         }

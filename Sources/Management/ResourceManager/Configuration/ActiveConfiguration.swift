@@ -13,11 +13,14 @@ struct ActiveConfiguration: Sendable {
     /// Whether the cluster options, alerts or constraints contain any `rule`, and must therefore be evaluated
     /// repeatedly.
     private(set) var hasRules = false
-    var deleted = DeletedResources()
+    var deleted: DeletionRecord
     var secrets = KnownSecrets()
     private var remarks = ConfigurationWarnings()
 
-    init(settings: ManagerSettings) { self.settings = settings }
+    init(settings: ManagerSettings) {
+        self.settings = settings
+        deleted = DeletionRecord(settings.inheritance.deleted)
+    }
 
     var watchdog: WatchdogFencingTimeout? { WatchdogFencingTimeout(settings, options) }
 

@@ -28,8 +28,9 @@ struct ClusterFencing: Sendable {
     private(set) var hasApplications = false
 
     init(settings: ManagerSettings) {
-        fencer = Fencer(
-            settings: settings.fencer, generator: SeededGenerator(seed: settings.seed))
+        var own = settings.fencer
+        own.startedDevices = Set(settings.inheritance.inventory.fenceDevices)
+        fencer = Fencer(settings: own, generator: SeededGenerator(seed: settings.seed))
     }
 
     mutating func tellFencer(_ event: Fencer.Event, at now: Instant, wallTime: WallTime) -> [ComponentEffect] {
@@ -189,6 +190,23 @@ struct ClusterFencing: Sendable {
             request.targetIncarnation = fencer.targetIncarnation(of: request.target)
         }
         return .fencingWanted(request, isConfirmation: isConfirmation)
+    }
+
+    /// Sends the controller's request.
+    ///
+    /// - Parameter leftDown: A resource that only the target can run, for whose sake the target gets a head start.
+    func request(_ request: FencingRequest, leftDown: String?, in cluster: ClusterView) -> [ComponentEffect] {
+        guard let leftDown, case let concession = fencer.concession(to: request.target), concession > .zero else {
+            return [.send(message(requesting: request, in: cluster))]
+        }
+        var request = request
+        request.delay = request.delay.map { $0 + concession }
+        return [
+            .log(
+                .warning,
+                "this node could not take over \(leftDown), so it waits \(concession) longer before fencing \(request.target)"
+            ), .send(message(requesting: request, in: cluster)),
+        ]
     }
 
     /// Handles a fencing message. During a membership change, the message is deferred until all members have the same

@@ -139,38 +139,12 @@ struct HoldingRules {
         }.map { NodeStates.setAttribute("maintenance", to: "true", of: $0.id) }
     }
 
-    /// Marks a node as unclean in the scheduler's copy of the CIB if it may hold resources that the CIB does not show.
-    /// That happens when a client has deleted its state or its history, or has set its `shutdown` attribute.
-    func annotate(_ snapshot: inout XMLElement) {
-        guard cluster.options.isFencingEnabled else { return }
-        for node in absentNodes where isHidden(node) {
-            let id = node.id.description
-            snapshot.withChild("status") { status in
-                let history = status.children.first { $0.name == "node_state" && $0.id == id }?.children("lrm") ?? []
-                status.children.removeAll { $0.name == "node_state" && $0.id == id }
-                var state = NodeStates.lostElement(node)
-                state.children = history
-                status.children.append(state)
-            }
-            snapshot.withChild("configuration") { configuration in
-                configuration.withChild("nodes") { nodes in
-                    guard nodes.childIndex("node", id: id) == nil else { return }
-                    nodes.children.append(XMLElement("node", ["id": id, "uname": node.name]))
-                }
-            }
+    /// The absent nodes that the scheduler must fence if the CIB no longer shows what they may hold.
+    var holders: [ControllerFacts.Holder] {
+        absentNodes.compactMap { node in
+            guard let record = holdings[node.name] else { return nil }
+            if record.state == .lost { return .init(node, leftRunning: nil) }
+            return record.leftRunning.isEmpty ? nil : .init(node, leftRunning: record.leftRunning)
         }
-    }
-
-    private func isHidden(_ node: NamedNode) -> Bool {
-        guard let record = holdings[node.name] else { return false }
-        let document = cluster.document
-        if record.state == .lost {
-            return document.nodeState(of: node.id)?["expected"] != "member" || document.nodeEntry(of: node.id) == nil
-                || document.transientAttribute("shutdown", of: node.id) != nil
-        }
-        guard !record.leftRunning.isEmpty else { return false }
-        let shown = Set(
-            document.histories(of: node.id)?.children.filter { !$0.children.isEmpty }.compactMap(\.id) ?? [])
-        return !shown.isSuperset(of: record.leftRunning)
     }
 }

@@ -29,8 +29,7 @@ package struct ManagerSettings: Sendable, Equatable {
     package var lateNodeGrace = Duration.seconds(20)
     /// How long a node that is in the ring may take to restart its daemon: as long as the ring waits for a silent node.
     package var restartWait = Duration.milliseconds(6600)
-    /// The path of the previous daemon's crash report, or `nil` unless that daemon has crashed or was killed.
-    package var crashReport: String?
+    package var inheritance = Inheritance()
     /// The number of the last scheduler run that this node saved to disk as DC. After a restart of the daemon,
     /// scheduler runs and transitions are numbered onward from this value.
     package var lastSchedule: UInt64
@@ -44,8 +43,6 @@ package struct ManagerSettings: Sendable, Equatable {
     package var host: HostIdentity?
     /// Whether the host can be paused together with its watchdog.
     package var isVirtualMachine = false
-    /// What earlier daemons have left in the journal since the host booted, apart from `executor.inventory`.
-    package var memories: [JournalNote.Memory: String] = [:]
     /// The number of CPUs, at least 1 (the default). It scales the load measurement and the number of concurrent
     /// actions.
     package var processors = 1

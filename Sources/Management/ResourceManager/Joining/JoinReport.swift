@@ -42,6 +42,11 @@ struct JoinReport {
         return Self.failures(in: common).filter { remaining[$0.key] == nil && latest[$0.key] == $0.value }.keys.sorted()
     }
 
+    /// The resources that still have a fail count on this node, by the name in its attribute.
+    var resourcesWithFailCounts: Set<String> {
+        Set(Self.attributes(in: own).keys.compactMap { FailureAttribute.parse($0.text).map { String($0.resource) } })
+    }
+
     private static func failures(in state: XMLElement?) -> [String: XMLElement] {
         histories(in: state).compactMapValues { $0.children.first(where: \.isLastFailure) }
             .filter { OperationEvaluation(recorded: $0.value).isFailure }
@@ -55,7 +60,8 @@ struct JoinReport {
     /// Returns the `lrm_resource` elements of the resources in an inventory.
     func history(from inventory: Inventory) -> [XMLElement] {
         let recorded = Self.histories(in: own ?? present)
-        return inventory.history { recorded[$0] }
+        // After a crash, no history tells which failures have expired. The fail counts have told that.
+        return inventory.history(hasAllFailures: !isRemote && own?.child("lrm") == nil) { recorded[$0] }
     }
 
     /// Returns the CIB operations that replace the node's history with an inventory, and restore its attributes.

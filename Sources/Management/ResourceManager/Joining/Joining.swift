@@ -67,7 +67,7 @@ struct Joining: Sendable {
         guard hasInherited, let former = cluster.document.nodeState(of: cluster.settings.node) ?? unknown,
             !Self.describes(.init(node: cluster.settings.node, incarnation: cluster.incarnation), cluster.document)
         else { return }
-        memory.applyChanges(in: former, followsCrash: cluster.settings.crashReport != nil)
+        memory.applyChanges(in: former, followsCrash: cluster.settings.inheritance.crashReport != nil)
     }
 
     /// Returns whether the other side has fenced this daemon since it was unfenced, and if so forgets that it was. They refuse
@@ -94,6 +94,15 @@ struct Joining: Sendable {
 
     /// Notes that a local client's change of an attribute has been applied to the winning CIB.
     mutating func attributeChanged(_ change: NodeAttributeChange) { if owesReport { memory.forget(change) } }
+
+    /// Returns this node's state in the CIB, if that describes this daemon and lacks nothing.
+    func completeState(in cluster: ClusterView) -> XMLElement? {
+        let incarnation = String(cluster.incarnation)
+        guard !owesReport, let state = cluster.document.nodeState(of: cluster.settings.node), state["join"] == "member",
+            state[Self.incarnationAttribute] ?? incarnation == incarnation
+        else { return nil }
+        return state
+    }
 
     /// The state that this node had before the membership change.
     var before: JoinMemory { memory }

@@ -1,6 +1,7 @@
 import Agents
 import Basics
 import CIB
+import Executor
 import Fencing
 import XMLTree
 
@@ -25,7 +26,10 @@ struct CrashRecovery: Sendable {
 
     init() {}
 
-    init(_ settings: ManagerSettings) { (report, noted) = (settings.crashReport, settings.memories[.downNodes] ?? "") }
+    init(_ inheritance: Inheritance) {
+        report = inheritance.crashReport
+        noted = inheritance.downNodes
+    }
 
     private static func absentNodes(in cluster: ClusterView) -> [NamedNode] {
         cluster.settings.nodes.filter { !cluster.isMember($0.id) }
@@ -59,6 +63,15 @@ struct CrashRecovery: Sendable {
     }
 
     // MARK: - After a crash
+
+    /// Returns what becomes of the actions that a crash has interrupted. A node that is alone has no member to fence it, and nodes
+    /// that have all crashed must not fence each other.
+    static func interruptionPolicy(haveAllCrashed: Bool, in cluster: ClusterView) -> InterruptionPolicy {
+        guard cluster.options.isFencingEnabled, cluster.settings.nodes.count > 1 else { return .trust }
+        let waits = cluster.members.count < 2 || cluster.settings.inheritance.crashReport != nil && haveAllCrashed
+        // The DC allows an action `cluster-delay` beyond its timeout.
+        return waits ? .wait(round: max(.seconds(1), cluster.options.clusterDelay / 2)) : .fail
+    }
 
     /// Returns the nodes that are still down as the members' predecessors knew them: all absent ones, or none.
     static func downNodes(hellos: [Hello], in cluster: ClusterView) -> [NamedNode] {

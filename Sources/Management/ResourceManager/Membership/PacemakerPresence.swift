@@ -1,6 +1,5 @@
 import Basics
 internal import Fencing
-import XMLTree
 
 /// Tracks the nodes that share the Totem ring with this node but run Pacemaker instead of Lockstep, for example during
 /// a node-by-node migration.
@@ -43,15 +42,6 @@ struct PacemakerPresence: Sendable {
         ]
     }
 
-    /// Prevents the scheduler from recovering resources while any node runs Pacemaker. It does this by setting
-    /// `have-quorum=0` and `no-quorum-policy=freeze` in the scheduler's copy of the CIB.
-    ///
-    /// The scheduler then leaves active resources running, and can still stop resources and shut down nodes. The
-    /// `freeze` policy still allows a few starts, which the controller blocks separately.
-    func restrain(_ snapshot: inout XMLElement) {
-        guard !nodes.isEmpty else { return }
-        snapshot["have-quorum"] = "0"
-        snapshot["no-quorum-panic"] = nil
-        snapshot.overrideQuorumPolicy(with: "freeze")
-    }
+    /// Why the controller must neither start resources nor fence, if so.
+    var restraint: String? { nodes.isEmpty ? nil : "a node is running Pacemaker" }
 }

@@ -1,13 +1,13 @@
 import Basics
-import XMLTree
+import CIB
 
 /// Tracks whether this node may act as part of a quorate partition. Normally this is the quorum state that the
 /// messaging layer reports. The exception is a newly started node that has not compared its CIB with a peer's yet (see
-/// `InitialSyncGate`), which is treated as having no quorum.
+/// `InitialSync`), which is treated as having no quorum.
 struct QuorumTracker: Sendable {
     private(set) var view: QuorumView?
     private var ringView: QuorumView?
-    private var initialSync = InitialSyncGate()
+    private var initialSync = InitialSync()
     /// Whether the process group's changes for the current ring, which follow its quorum state, have all arrived.
     private(set) var isGroupCurrent = false
     private var hints = WitnessHints()
@@ -22,6 +22,9 @@ struct QuorumTracker: Sendable {
 
     /// Whether the witness has not chosen this node. No cluster option lets it start resources or fence its peer then.
     var hasLostAtWitness: Bool { view?.witness == .lost }
+
+    /// Why the controller must neither start resources nor fence, if so.
+    var restraint: String? { hasLostAtWitness ? "the witness has not chosen this node" : nil }
 
     /// Whether this node is alone and must leave its resources as they are until the witness has answered.
     var awaitsWitness: Bool { view?.witness == .undecided }
@@ -91,32 +94,10 @@ struct QuorumTracker: Sendable {
         return effects + [.abortTransition("quorum changed")]
     }
 
-    /// Sets `have-quorum` and `no-quorum-panic` in the scheduler's input from the current quorum state. The values in
-    /// the CIB may be outdated, because a change delayed by a network partition can overwrite them.
-    func annotate(_ snapshot: inout XMLElement, options: ClusterOptions, followsCrash: Bool) {
-        // The previous daemon would have kept quorum with these votes, and its resources with it.
-        if followsCrash, view?.isOnlyWaitingForAll == true, !options.ignoresQuorum {
-            snapshot.overrideQuorumPolicy(with: "freeze")
-        }
-        if hasLostAtWitness, options.ignoresQuorum { snapshot.overrideQuorumPolicy(with: "stop") }
-        snapshot["have-quorum"] = isQuorate ? "1" : "0"
-        // A node fences itself only if it has lost quorum, not if it has just started and never had it.
-        if hasHadQuorum, view?.isQuorate == false { snapshot["no-quorum-panic"] = "1" }
-    }
-}
-
-extension XMLElement {
-    /// Replaces `no-quorum-policy` in the scheduler's copy of the CIB.
-    mutating func overrideQuorumPolicy(with value: String) {
-        let policy = XMLElement("nvpair", ["id": "lockstep-quorum-policy", "name": "no-quorum-policy", "value": value])
-        withChild("configuration") { configuration in
-            configuration.withChild("crm_config") { options in
-                for set in options.children.indices {
-                    options.children[set].children.removeAll { $0["name"] == "no-quorum-policy" }
-                }
-                options.children.append(
-                    XMLElement("cluster_property_set", ["id": "lockstep-overrides"], children: [policy]))
-            }
-        }
+    /// Adds the present quorum state, and what limits this partition beyond it.
+    func addFacts(to facts: inout ControllerFacts, followsCrash: Bool) {
+        facts.quorum = isQuorate ? .present : hasHadQuorum ? .lost : .awaited
+        if followsCrash, view?.isOnlyWaitingForAll == true { facts.restraints.insert(.waitsAfterCrash) }
+        if hasLostAtWitness { facts.restraints.insert(.lostAtWitness) }
     }
 }

@@ -14,7 +14,7 @@ enum ClusterMessage: ReplicatedMessage, Equatable {
     case manager(ManagerMessage)
 
     /// The protocol versions that this build can speak.
-    static let versions: ClosedRange<ProtocolVersion> = 4...4
+    static let versions: ClosedRange<ProtocolVersion> = 4...5
 
     var lifetime: MessageLifetime {
         switch self {
@@ -74,7 +74,7 @@ extension ManagerMessage {
         case .hello: .state
         case .activity, .retriesPlanned, .reloadService, .serviceReloaded, .execute, .shutDown, .departing, .load,
             .clock, .paused, .witnessProblem, .enabledAtBoot, .defects, .findings, .fencingEvidence, .runTask,
-            .taskFinished, .deletedResources:
+            .taskFinished, .deletedResources, .facts:
             .view
         case .notification: .view  // Its sender repeats it if the next view can read it.
         case .reported, .forget, .reconsider, .attribute, .attributeNoted, .fencingRegistered, .fencingWanted,

@@ -46,6 +46,7 @@ extension ManagerMessage {
             return .departing(DepartureNotice(stage: stage, leftRunning: left, unrecorded: unrecorded))
         case .activity: return .activity(try ActivityAnnouncement(from: &reader))
         case .deletedResources: return .deletedResources(try reader.readElement())
+        case .facts: return .facts(try reader.readElement())
         case .retriesPlanned:
             return .retriesPlanned(
                 try reader.readList { (reader) throws(DecodingFailure) in

@@ -35,6 +35,9 @@ extension ManagerMessage {
         case .activity(let announcement):
             writer.write(Kind.activity.rawValue)
             announcement.write(to: &writer)
+        case .facts(let element):
+            writer.write(Kind.facts.rawValue)
+            writer.write(element)
         case .deletedResources(let element):
             writer.write(Kind.deletedResources.rawValue)
             writer.write(element)
@@ -165,7 +168,7 @@ extension ManagerMessage {
         case deviceCheckRequested, deviceChecked, clock, attributeNoted, fencingRegistered
         case paused, witnessProblem, enabledAtBoot, departing, defects, findings
         case retriesPlanned, reloadService, serviceReloaded, fencingEvidence, runTask, taskFinished
-        case notification, deletedResources
+        case notification, deletedResources, facts
     }
 }
 

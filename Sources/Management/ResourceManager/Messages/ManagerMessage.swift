@@ -26,6 +26,8 @@ enum ManagerMessage: Sendable, Equatable {
     case retriesPlanned([PlannedRetry])
     /// What the sender remembers of deleted resources (`DeletedResources.element`), after a membership change.
     case deletedResources(XMLElement)
+    /// The DC's `ControllerFacts.element`. Since protocol version 5.
+    case facts(XMLElement)
     /// Asks a member to reload a service. It answers with `serviceReloaded`.
     case reloadService(ServiceReload)
     case serviceReloaded(key: String, failure: String?)

@@ -73,25 +73,12 @@ struct EndedMaintenance: Sendable {
     /// Forgets the histories that the scheduler has not wanted to probe.
     mutating func clusterIsIdle() { pending = [:] }
 
-    /// Marks the histories in the scheduler's copy of the CIB.
-    func annotate(_ snapshot: inout XMLElement) {
-        guard !pending.isEmpty else { return }
-        snapshot.withChild("status") { status in
-            for index in status.children.indices {
-                guard let ids = pending[status.children[index].id ?? ""], status.children[index].child("lrm") != nil
-                else { continue }
-                status.children[index].withChild("lrm") { $0.withChild("lrm_resources") { Self.mark(ids, in: &$0) } }
-            }
-        }
-    }
-
-    private static func mark(_ ids: Set<String>, in list: inout XMLElement) {
-        for index in list.children.indices where ids.contains(list.children[index].id ?? "") {
-            // The monitor of an unmanaged resource keeps running, and notices when it is stopped by hand.
-            let history = sortedHistory(of: list.children[index]).filter {
-                !$0.isRecurringOperation || recordedResult($0) != .notRunning
-            }
-            if mayBeVerified(history) { list.children[index][UnverifiedHistory.attribute] = "true" }
-        }
+    /// Returns the histories that are still to be verified.
+    func unverified(in cluster: ClusterView) -> Set<ControllerFacts.Place> {
+        Set(
+            pending.flatMap { node, resources in
+                let name = cluster.name(of: NodeStateID(node))
+                return resources.map { ControllerFacts.Place($0, on: name) }
+            })
     }
 }

@@ -21,7 +21,12 @@ struct OperationRunner: Sendable {
     private var ignoredHealthChecks: [String: String] = [:]
     private var delayedRecoveries: [NodeFinding] = []
 
-    init(settings: ExecutorSettings) { executor = OperationExecutor(settings: settings) }
+    init(settings: ExecutorSettings, inheriting inheritance: Inheritance) {
+        var settings = settings
+        settings.inventory = inheritance.inventory
+        settings.interruptedActions = inheritance.interruptedActions
+        executor = OperationExecutor(settings: settings)
+    }
 
     func recurringOperations(of resource: String) -> [OperationKey] { executor.recurringOperations(of: resource) }
 

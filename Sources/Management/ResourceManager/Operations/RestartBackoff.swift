@@ -2,8 +2,6 @@ internal import APIMessages
 import Agents
 import Basics
 import Executor
-import TransitionGraph
-import XMLTree
 
 /// Delays the restarts of a resource that keeps failing soon after it has started.
 ///
@@ -65,14 +63,6 @@ struct RestartBackoff: Sendable {
     /// still being delayed.
     mutating func forget(_ resource: String, on node: String, at now: Instant) -> Bool {
         entries.removeValue(forKey: Key(resource: resource, node: node)).map { now < $0.nextStartAt } ?? false
-    }
-
-    /// Lists the delayed starts in the scheduler's copy of the CIB. Returns how long it is until the first of them may
-    /// run, or `nil` if there are none.
-    func annotate(_ snapshot: inout XMLElement, at now: Instant) -> Duration? {
-        let delayed = delayedRestarts(at: now)
-        if !delayed.isEmpty { DelayedStarts(delayed.map { ($0.resource, $0.node) }).write(to: &snapshot) }
-        return delayed.map(\.wait).min()
     }
 
     /// Returns the restarts that must still wait, sorted by resource and node.

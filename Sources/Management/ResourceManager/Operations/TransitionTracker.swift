@@ -10,6 +10,7 @@ struct TransitionTracker: Sendable {
     private(set) var inFlight = InFlightActions()
     private(set) var restarts = RestartBackoff()
     var maintenance = EndedMaintenance()
+    var facts = SharedFacts()
     private var announcement: ActivityAnnouncement?
     /// When the DC will retry each resource that has failed on every node.
     private var retries: [String: Instant] = [:]
@@ -31,6 +32,7 @@ struct TransitionTracker: Sendable {
 
     mutating func groupChanged() {
         requestCount = 0
+        facts.groupChanged()
         inFlight.removeUndelivered()
     }
 

@@ -32,9 +32,6 @@ struct UnitResources: Sendable {
     /// The units of all primitives of the classes `systemd` and `service`.
     private(set) var configuredUnits: Set<String> = []
 
-    /// Whether any configured resource is of the `systemd` or `service` class.
-    var areConfigured: Bool { !configured.isEmpty }
-
     // MARK: - Drop-ins
 
     mutating func configurationChanged(_ maintenance: EndedMaintenance, in cluster: ClusterView) -> [ComponentEffect] {

@@ -1,6 +1,6 @@
 internal import Agents
 internal import Basics
-internal import TransitionGraph
+internal import CIBReading
 
 extension UnitDefaults {
     /// Completes the meta-attributes of an operation. Only the node that runs it knows the unit's timeouts.

@@ -71,7 +71,7 @@ struct StatusReader: DecidingPhase {
                 if pair["name"] == "dc-version" { summary.version = pair["value"] }
             }
         }
-        summary.isQuorate = state.options.isQuorate
+        summary.isQuorate = state.options.isQuorate || WithheldQuorum.isApplied(to: state.input.cib)
         summary.lastChange = .init(
             time: cib["cib-last-written"], user: cib["update-user"], client: cib["update-client"],
             node: cib["update-origin"])

@@ -18,7 +18,7 @@ package struct Forecast {
 
     /// - Parameter running: For each primitive that the draft adds, the nodes on which its probe will find it.
     package init(of draft: ConfigurationDraft, finding running: [String: [String]] = [:], _ session: Session) throws {
-        var cluster = DryRunCluster(try session.cluster.schedulerInput(CIBDocument(draft.edited)))
+        var cluster = DryRunCluster(try session.cluster.schedulerInput(CIBDocument(draft.edited), after: draft.base))
         if !running.isEmpty { cluster.recordProbes(finding: running) }
         self.init(cluster, insteadOf: try session.cluster.schedulerInput(draft.base))
     }

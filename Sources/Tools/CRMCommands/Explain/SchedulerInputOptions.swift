@@ -46,18 +46,17 @@ func schedulerInput(_ session: Session, _ arguments: Arguments) throws -> Schedu
     }
     if document.child("status") == nil { document.children.append(XMLElement("status")) }
     if selectsLiveCluster(session, arguments) {
-        // Interpret the live CIB as the daemon does. A file is evaluated as it is, because it may come from another
-        // cluster manager.
-        do throws(CIBFailure) {
-            document = session.cluster.normalizedCIB(of: try CIBDocument(document))
-        } catch { throw CommandFailure(error) }
-    } else {
-        document = CIBDocument.upgradedRoot(of: document)
+        let live: CIBDocument
+        do { live = try CIBDocument(document) } catch { throw CommandFailure(error) }
+        return try session.cluster.schedulerInput(live)
     }
+    // A file is evaluated as it is, because it may come from another cluster manager.
     let saved = document["execution-date"].flatMap { Int64($0) }.flatMap { $0 == 0 ? nil : WallTime(seconds: $0) }
     // Passwords are often masked in shared files, so a changed password there is not significant.
     let options = SchedulerOptions(isSanitized: arguments.has("xml-file"))
-    return SchedulerInput(cib: document, now: saved ?? session.facilities.now(), options: options)
+    return SchedulerInput(
+        cib: CIBDocument.upgradedRoot(of: document), at: CivilClock(local: saved ?? session.facilities.now()),
+        options: options)
 }
 
 /// Returns whether the options select the live cluster.

@@ -10,7 +10,7 @@ package protocol ClusterConnection: AnyObject {
     /// Whether this is a running cluster, so that waiting and actions are possible.
     var isLive: Bool { get }
 
-    /// Returns the whole CIB.
+    /// Returns the whole CIB as it is now. That is cheap if it has not changed since the last call.
     func document() throws(CommandFailure) -> CIBDocument
 
     /// Returns the CIB as unvalidated XML. For a user restricted by ACLs, sections may be missing.
@@ -57,6 +57,9 @@ package protocol ClusterConnection: AnyObject {
 }
 
 extension ClusterConnection {
+    /// Returns what the DC knows in addition to the CIB. Nothing is known for a file.
+    func facts() throws(CommandFailure) -> ControllerFacts { try activity()?.facts ?? ControllerFacts() }
+
     package func network() throws(CommandFailure) -> NetworkMap { NetworkMap() }
 
     package func fencing() throws(CommandFailure) -> [FencingEvent] { [] }

@@ -95,7 +95,7 @@ package struct ImpactReporter {
                 isBlockedByFencing: true,
                 includesStarts: includesStarts)
             : ChangeImpact(
-                of: session.cluster.schedulerInput(new), insteadOf: session.cluster.schedulerInput(old),
+                of: session.cluster.schedulerInput(new, after: old), insteadOf: session.cluster.schedulerInput(old),
                 includesStarts: includesStarts)
         // The agent withdraws these when it stops, which the scheduler cannot know.
         let readers = ConfigurationReader(new.configuration).databases.flatMap { database in
@@ -105,7 +105,7 @@ package struct ImpactReporter {
         }
         if !readers.isEmpty, try !waitsForFencing(new) {
             consequences = try ChangeImpact(
-                of: session.cluster.schedulerInput(new.setting(readers)),
+                of: session.cluster.schedulerInput(new.setting(readers), after: old),
                 insteadOf: session.cluster.schedulerInput(old), includesStarts: includesStarts)
         }
         try consequences.add(abandoned: runningResourcesRemoved(in: old, notIn: new))

@@ -3,7 +3,7 @@ package import Basics
 package import CIB
 package import Scheduler
 package import ToolSupport
-package import XMLTree
+internal import XMLTree
 
 /// The scheduler input for a cluster and the status derived from it, calculated once and shared.
 package struct ClusterSnapshot {
@@ -40,39 +40,24 @@ package struct ClusterObserver {
         return ClusterSnapshot(try schedulerInput(document, options))
     }
 
-    /// Returns the scheduler input for a CIB at the current time. A live CIB is normalized in the same way as in the
-    /// daemon; a CIB file is upgraded to the current schema.
+    /// Returns the scheduler input for a CIB at the current time. For a running cluster, it is the one that the DC would use.
+    /// A CIB file is only upgraded to the current schema.
+    ///
+    /// - Parameter present: The cluster's CIB, if `document` is a proposed change of it.
     package func schedulerInput(
-        _ document: CIBDocument, _ options: SchedulerOptions = SchedulerOptions()
+        _ document: CIBDocument, _ options: SchedulerOptions = SchedulerOptions(), after present: CIBDocument? = nil
     ) throws(CommandFailure) -> SchedulerInput {
-        let root: XMLElement
-        if try session.connection().isLive {
-            root = normalizedCIB(of: document)
-        } else {
+        let (connection, clock) = (try session.connection(), CivilClock(local: session.facilities.now()))
+        guard connection.isLive else {
             do throws(CIBFailure) {
                 try CIBLimits.checkSize(of: document.root)
-                root = try CIBDocument.upgradedForm(of: document.root).root
+                return SchedulerInput(
+                    cib: try CIBDocument.upgradedForm(of: document.root).root, at: clock, options: options)
             } catch { throw CommandFailure(error) }
         }
-        let now = session.facilities.now()
-        var input = SchedulerInput(cib: root, now: now, options: options)
-        input.utcOffset = TimeText.local.offset(now.seconds)
-        return input
-    }
-
-    /// Returns a live CIB as the daemon gives it to the scheduler, with the times on this node's clock.
-    package func normalizedCIB(of document: CIBDocument) -> XMLElement {
-        var root = NormalizedConfiguration(document).snapshot(of: document)
-        // Only the age of a failure depends on the clocks, and most calls can do without asking the daemon.
-        let hasFailures = document.status.children.contains { state in
-            (state.child("transient_attributes")?.children ?? []).contains { set in
-                set.children.contains { $0["name"].flatMap(FailureAttribute.parse) != nil }
-            }
-        }
-        if hasFailures, let activity = try? session.connection().activity() {
-            HistoryClocks(activity.clockDifferences).align(&root)
-        }
-        return root
+        var picture = ClusterPicture(present ?? document, try connection.facts())
+        if present != nil { picture = picture.changed(to: document, at: clock) }
+        return SchedulerInput(cib: picture.schedulerCIB(at: clock), at: clock, options: options)
     }
 }
 

@@ -10,17 +10,15 @@ internal import XMLTree
 /// A CIB from Lockstep or Pacemaker, with what the scheduler concludes from it.
 struct ObservedCIB {
     let document: CIBDocument
-    let clocks: HistoryClocks
+    let facts: ControllerFacts
     let status: ClusterStatus
     private let input: SchedulerInput
 
-    init(_ document: CIBDocument, at now: WallTime, clocks: HistoryClocks = HistoryClocks([:])) {
-        (self.document, self.clocks) = (document, clocks)
-        var input = SchedulerInput(
-            cib: NormalizedConfiguration(document).snapshot(of: document), now: now, options: SchedulerOptions())
-        input.utcOffset = TimeText.local.offset(now.seconds)
-        clocks.align(&input.cib)
-        self.input = input
+    init(_ document: CIBDocument, at now: WallTime, facts: ControllerFacts = ControllerFacts()) {
+        self.document = document
+        self.facts = facts
+        let clock = CivilClock(local: now)
+        input = SchedulerInput(cib: ClusterPicture(document, facts).schedulerCIB(at: clock), at: clock)
         status = readClusterStatus(input)
     }
 

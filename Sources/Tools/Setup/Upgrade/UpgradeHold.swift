@@ -106,6 +106,6 @@ extension ObservedCIB {
         try change(&draft)
         var root = document.root
         root.withChild("configuration") { $0 = draft.configuration }
-        return ObservedCIB(try CIBDocument(root), at: now, clocks: clocks)
+        return ObservedCIB(try CIBDocument(root), at: now, facts: facts)
     }
 }

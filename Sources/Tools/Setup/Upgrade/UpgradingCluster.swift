@@ -36,9 +36,8 @@ struct UpgradingCluster {
         guard let activity = try connection.activity() else {
             throw CommandFailure(.unavailable, "this command requires a running cluster, not a CIB file")
         }
-        let clocks = HistoryClocks(activity.clockDifferences)
         return UpgradeHealth(
-            cib: ObservedCIB(try connection.document(), at: session.facilities.now(), clocks: clocks),
+            cib: ObservedCIB(try connection.document(), at: session.facilities.now(), facts: activity.facts),
             activity: activity)
     }
 
@@ -120,7 +119,6 @@ struct UpgradingCluster {
     func requireOwnership() throws(CommandFailure) { try local.change("true", to: "continue") }
 
     func edit(_ change: (inout ConfigurationDraft) throws(CommandFailure) -> Void) throws(CommandFailure) {
-        session.editor.invalidateCachedCIB()
         try session.editor.edit(checks: false) { draft throws(CommandFailure) in
             try requireOwnership()
             try change(&draft)

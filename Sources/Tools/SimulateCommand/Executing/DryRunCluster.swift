@@ -1,4 +1,5 @@
 internal import Basics
+internal import CIBReading
 package import Scheduler
 internal import ToolSupport
 internal import TransitionGraph
@@ -41,6 +42,8 @@ package struct DryRunCluster: Sendable {
     }
 
     package mutating func runUntilStable() {
+        // Every restart backoff ends.
+        if !DelayedStarts(in: input.cib).isEmpty { DelayedStarts([]).write(to: &input.cib) }
         for _ in 0..<Self.limit {
             let plan = schedule(input)
             notFenced.formUnion(plan.unfenceable)

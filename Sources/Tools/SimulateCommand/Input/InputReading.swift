@@ -1,8 +1,10 @@
 internal import APIClient
+internal import APIMessages
 internal import Basics
 internal import CIB
 internal import CorosyncConf
 internal import Glibc
+internal import Linux
 internal import ToolSupport
 internal import XMLTree
 
@@ -14,7 +16,7 @@ struct InputFailure: Error, Equatable {
 
 /// Reads the CIB from the given source, decompressing it if necessary.
 func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElement {
-    let (place, bytes) = try readBytes(source)
+    let (place, bytes, facts) = try readBytes(source)
     var document: XMLElement
     do throws(XMLFailure) {
         document = try XMLElement(parsing: bytes)
@@ -42,7 +44,9 @@ func readInput(_ source: SimulateOptions.Source) throws(InputFailure) -> XMLElem
         }
         warnings += try CIBDocument.upgradedForm(of: root).warnings
         for warning in warnings { complain(Excerpt.ofMessage(warning)) }
-        return root
+        guard let facts else { return root }
+        // The DC's own input, so that the plan is the DC's, and `--save-input` reproduces it.
+        return ClusterPicture(try CIBDocument(root), facts).schedulerCIB(at: CivilClock(local: .now()))
     } catch {
         throw InputFailure(message: "\(place): \(error)", exit: .configuration)
     }
@@ -67,18 +71,20 @@ extension SimulateOptions.Source {
     }
 }
 
-private func readBytes(_ source: SimulateOptions.Source) throws(InputFailure) -> (place: String, bytes: [UInt8]) {
-    guard let path = source.path else { return ("the running cluster", try readLive()) }
-    do { return (inputName(path), try readDecompressedFile(path)) } catch {
+private func readBytes(
+    _ source: SimulateOptions.Source
+) throws(InputFailure) -> (place: String, bytes: [UInt8], facts: ControllerFacts?) {
+    guard let path = source.path else { return try readLive() }
+    do { return (inputName(path), try readDecompressedFile(path), nil) } catch {
         throw InputFailure(message: "Could not read input XML: \(error)", exit: .dataError)
     }
 }
 
-private func readLive() throws(InputFailure) -> [UInt8] {
+private func readLive() throws(InputFailure) -> (place: String, bytes: [UInt8], facts: ControllerFacts?) {
     let root = getenv("LOCKSTEP_ROOT").map { String(cString: $0) }
     let client = NodeClient(socketPath: NodeDirectory(root: root).socket, clientName: "crm_simulate")
     do throws(RequestFailure) {
-        return try client.xml()
+        return ("the running cluster", try client.xml(), try client.status().facts)
     } catch {
         throw InputFailure(
             message: "CIB query failed: \(error)",

@@ -42,7 +42,9 @@ struct WebChange {
         }
         if after.configuration != before.configuration || after.status != before.status {
             effects += try session.impact.consequences(of: after, insteadOf: before, includesStarts: true).phrases
-            graph = TransitionDiagram(schedule(try session.cluster.schedulerInput(after)).graph, title: "").json
+            graph =
+                TransitionDiagram(schedule(try session.cluster.schedulerInput(after, after: before)).graph, title: "")
+                .json
         }
         return .object([
             "does": .strings(effects), "remarks": .strings(output.remarks),

@@ -30,7 +30,8 @@ import XMLTree
             return StopOrder.Step(words[0], words[1])
         }
         var deleted = DeletedResources()
-        deleted.configurationChanged(from: ConfigurationReader(try configuration(constraints))) { !then.hasPrefix($0) }
+        let reader = ConfigurationReader(try configuration(constraints))
+        deleted.resourcesChanged(from: reader, to: reader) { !then.hasPrefix($0) }
         let order = DeletedResources(deleted.element).order
         #expect(order.steps(before: step(then), upTo: []).contains(step(first)) == isOrdered)
     }

@@ -32,6 +32,9 @@ extension ExecutorHarness {
         bench.end(try bench.begin(request("stop")), 1)
         #expect(bench.journal.count == 1, "a failed stop proves nothing")
         bench.end(try bench.begin(request("stop")), 0)
+        var inherited = Inventory(journal: Array(bench.journal.values))
+        #expect(!inherited.contains("d") && inherited.removeWhatEndsWithAnExit() == [.stopped("d")])
+        bench.send(.historyForgotten(resource: "d"))
         #expect(bench.journal.isEmpty)
     }
 

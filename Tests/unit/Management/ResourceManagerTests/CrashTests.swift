@@ -109,6 +109,36 @@ import XMLTree
         #expect(changes(afterCrashOf: nodes, in: cluster) == [])
     }
 
+    private func clusterWithFailedWeb(onFail: String) throws -> TestCluster {
+        let cluster = try fencedCluster(2)
+        let monitor = XMLElement("op", ["id": "web-monitor", "on-fail": onFail])
+        cluster.request(1, .changeCIB([.modify(monitor, in: .section(.resources))], expectedVersion: nil))
+        cluster.run()
+        cluster.lose("web", on: 1)
+        cluster.run(.seconds(15))
+        try #require(cluster.nodes[0].active.isEmpty)
+        return cluster
+    }
+
+    @Test(arguments: ["block", "stop", "standby"], [[1], [1, 2]])
+    func failureKeepsItsResponse(onFail: String, nodes: [Int]) throws {
+        let cluster = try clusterWithFailedWeb(onFail: onFail)
+        for _ in 1...2 { #expect(changes(afterCrashOf: nodes, in: cluster).filter { $0.contains("web") } == []) }
+        cluster.request(1, .cleanup(resource: "web", node: nil))
+        cluster.run()
+        #expect(cluster.nodes[0].active == ["web"])
+    }
+
+    @Test func failureDoesNotOutliveACleanRestart() throws {
+        let cluster = try clusterWithFailedWeb(onFail: "stop")
+        cluster.shutDown(1)
+        cluster.run()
+        cluster.start(1)
+        cluster.run()
+        #expect(cluster.nodes[0].active == ["web"])
+        #expect(changes(afterCrashOf: [1], in: cluster) == [])
+    }
+
     @Test(arguments: [[1], [1, 2, 3]]) func storageFencingRestartsNothing(nodes: [Int]) throws {
         #expect(
             changes(afterCrashOf: nodes, in: try clusterWithStorageFencing()).filter { !$0.contains("unfences") } == [])

@@ -264,7 +264,7 @@ import XMLTree
         #expect(changes(cluster).filter { !$0.contains("fence") } == ["n1 top stop", "n1 web stop"])
         #expect(cluster.invocations["n1 web stop"]?.timeout == .seconds(120))
         cluster.run(.seconds(20))
-        #expect(cluster.nodes[0].active.isEmpty && cluster[2].configuration.deleted.isEmpty)
+        #expect(cluster.nodes[0].active.isEmpty && cluster[2].configuration.deleted.resources.isEmpty)
     }
 
     @Test func definitionSurvivesInTheJournalOfTheNodeThatRunsTheResource() throws {

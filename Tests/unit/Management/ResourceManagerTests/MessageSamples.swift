@@ -11,7 +11,9 @@ import XMLTree
 
 /// At least one message of every kind, with every optional part. `Samples/` has their bytes, in this order: only append.
 enum MessageSamples {
-    static let all: [ClusterMessage] =
+    static let all = version4 + [.manager(.facts(XMLElement("facts", ["quorum": "present"])))]
+
+    static let version4: [ClusterMessage] =
         replicaMessages.map { .replica($0) }
         + (managerMessages + [.hello(fullHello)] + addedInVersion2 + [.enabledAtBoot(false)] + addedInVersion4)
         .map { .manager($0) }

@@ -35,11 +35,12 @@ import Testing
     /// (docs/development/protocol.md).
     @Test(arguments: Array(ClusterMessage.versions))
     func wireFormatOfEveryProtocolVersionMatchesTheRecordedSamples(version: ProtocolVersion) throws {
-        let encoded = MessageSamples.all.map { bytes($0, version) }
+        let samples = version == 4 ? MessageSamples.version4 : MessageSamples.all
+        let encoded = samples.map { bytes($0, version) }
         let recorded = recordedMessages(
             "Management/ResourceManagerTests/Samples/protocol-\(version).txt", orRecording: encoded)
         #expect(recorded.count == encoded.count)
-        for (message, (own, expected)) in zip(MessageSamples.all, zip(encoded, recorded)) {
+        for (message, (own, expected)) in zip(samples, zip(encoded, recorded)) {
             #expect(try ClusterMessage(decoding: expected[...], version: version) == message)
             #expect(
                 own == expected.replacing(Self.absentNodes, with: [0, 0, 0, 0]), "the encoding has changed: \(message)")

@@ -67,7 +67,7 @@ import XMLTree
     }
 
     @Test func rollingUpgradeRestartsNoResources() throws {
-        let cluster = try fencedCluster(2)
+        let cluster = try fencedCluster(2) { $0.replication = { $1.versions = 4...4 } }
         cluster.replication = { $1.versions = 4...5 }
         cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
         for (node, version) in [(2, 4), (1, 5)] {
@@ -89,7 +89,7 @@ import XMLTree
         let text = try #require(cluster[1].status.excludedNodes["n2"])
         #expect(
             text.contains(
-                "Lockstep 3.0 on n2 supports protocol versions 7 to 8, but the other nodes need version 4"))
+                "Lockstep 3.0 on n2 supports protocol versions 7 to 8, but the other nodes need versions 4 to 5"))
         #expect(cluster.nodes[1].exit == .incompatible(text))
         cluster.lose("web", on: 1)
         cluster.run(.seconds(30))

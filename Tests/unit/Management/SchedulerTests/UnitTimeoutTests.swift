@@ -1,4 +1,5 @@
 import Basics
+import CIBReading
 import Scheduler
 import Testing
 import TransitionGraph

@@ -182,10 +182,11 @@ final class TestCluster {
         settings.watchdog = watchdog
         settings.host = hosts[number]
         settings.isVirtualMachine = virtualMachines.contains(number)
-        settings.executor.interruptedActions = interruptedActions
-        settings.executor.inventory = Inventory(journal: Array(activeInJournal[number, default: [:]].values))
-        settings.memories = memories[number] ?? [:]
-        settings.crashReport = crashed.remove(number).map { _ in "crash.txt" }
+        settings.inheritance = Inheritance(
+            items: Array(activeInJournal[number, default: [:]].values), interruptedActions: interruptedActions,
+            crashReport: crashed.remove(number).map { _ in "crash.txt" }
+        ) { memories[number]?[$0] }
+        for correction in settings.inheritance.corrections { note(correction, on: number) }
         settings.startsInStandby = startsInStandby
         settings.processors = processors[number] ?? 2
         replication(number, &settings.replication)
@@ -413,6 +414,15 @@ final class TestCluster {
 
     // MARK: - Effects
 
+    private func note(_ note: JournalNote, on number: Int) {
+        switch note {
+        case .active(let resource, let item): activeInJournal[number, default: [:]][resource] = item
+        case .remember(let memory, let text): memories[number, default: [:]][memory] = text
+        case .stopped(let resource): activeInJournal[number]?[resource] = nil
+        case .settled(let resource): interruptedActions.removeAll { $0.action.resource == resource }
+        }
+    }
+
     private func perform(_ effect: ResourceManagerNode.Effect, _ number: Int) {
         let index = number - 1
         observer(effect)
@@ -449,10 +459,7 @@ final class TestCluster {
             nodes[index].lineage = lineage
             schedule(.milliseconds(1), number, .documentStored(id))
         case .runAgent(let run, let invocation): runAgent(run, invocation, number)
-        case .noteInJournal(.active(let resource, let item)): activeInJournal[number, default: [:]][resource] = item
-        case .noteInJournal(.remember(let memory, let text)): memories[number, default: [:]][memory] = text
-        case .noteInJournal(.stopped(let resource)): activeInJournal[number]?[resource] = nil
-        case .noteInJournal(.settled(let resource)): interruptedActions.removeAll { $0.action.resource == resource }
+        case .noteInJournal(let entry): note(entry, on: number)
         case .terminateAgent(let run):
             queue.removeAll { $0.node == nodes[index].id && $0.event.ends(run) }
             schedule(.zero, number, .agentFinished(run, AgentOutcome(.terminated)))

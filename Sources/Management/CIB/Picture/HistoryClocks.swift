@@ -1,5 +1,5 @@
 internal import Basics
-package import XMLTree
+internal import XMLTree
 
 /// Converts the times in the scheduler's copy of the CIB to this node's clock.
 ///
@@ -13,9 +13,9 @@ package struct HistoryClocks {
     private let differences: [String: Int64]
 
     /// - Parameter differences: By how many seconds the other members' clocks are ahead, by node name.
-    package init(_ differences: [String: Int64]) { self.differences = differences }
+    init(_ differences: [String: Int64]) { self.differences = differences }
 
-    package func align(_ snapshot: inout XMLElement) {
+    func align(_ snapshot: inout XMLElement) {
         guard !differences.isEmpty else { return }
         snapshot.withChild("status") { status in
             for (index, state) in status.children.enumerated() {

@@ -9,7 +9,7 @@ import Basics
 ///
 /// This matters only if half of the votes or fewer are enough for quorum, as in a two-node cluster. With majority
 /// quorum, every quorate partition includes a node that has the latest change.
-struct InitialSyncGate: Sendable {
+struct InitialSync: Sendable {
     private enum Stage {
         case alone
         /// This node has been in a Totem ring with other nodes, but has not compared CIBs with them yet. `inGroup` is

@@ -4,7 +4,7 @@ import Testing
 @testable import ResourceManager
 
 /// A newly started node waits until it has compared its CIB with its peer's, even if the ring reports quorum.
-@Suite struct InitialSyncGateTests {
+@Suite struct InitialSyncTests {
     private static let own = GroupMember(node: NodeID(1), processID: 100)
     private static let partner = GroupMember(node: NodeID(2), processID: 100)
 
@@ -16,8 +16,8 @@ import Testing
     }
 
     /// Starts alone and without quorum, as `wait_for_all` wants, then is in a ring with the partner.
-    private func afterAMeeting() -> InitialSyncGate {
-        var acquaintance = InitialSyncGate()
+    private func afterAMeeting() -> InitialSync {
+        var acquaintance = InitialSync()
         acquaintance.observe(view(1, isQuorate: false), [Self.own])
         acquaintance.observe(view(1, 2), [Self.own])
         return acquaintance
@@ -46,7 +46,7 @@ import Testing
 
     /// Without `wait_for_all`, or after it was cancelled, resources that were allowed to run on a lone node keep running when a peer joins and leaves.
     @Test func nodeThatWasQuorateAloneKeepsQuorumAfterItsPeerJoinsBriefly() {
-        var acquaintance = InitialSyncGate()
+        var acquaintance = InitialSync()
         acquaintance.observe(view(1), [Self.own])
         acquaintance.observe(view(1, 2), [Self.own, Self.partner])
         acquaintance.observe(view(1), [Self.own])
@@ -55,7 +55,7 @@ import Testing
 
     /// Those who are left of three have a node in common with those who changed something.
     @Test func majorityOfThreeNodesDoesNotWaitForTheMissingPeer() {
-        var acquaintance = InitialSyncGate()
+        var acquaintance = InitialSync()
         acquaintance.observe(view(1, 2, 3, of: 3), [Self.own])
         #expect(!acquaintance.mustWait(in: view(1, 2, of: 3), with: [Self.own]))
     }

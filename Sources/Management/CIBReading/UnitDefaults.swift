@@ -2,7 +2,7 @@ package import XMLTree
 
 /// Makes up for what the CIB does not set for a systemd resource: its timeouts, and a monitor.
 ///
-/// The controller asks for this with an attribute of the `status` element in the scheduler's copy of the CIB. Without
+/// A running cluster asks for this with an attribute of the `status` element in the scheduler's copy of the CIB. Without
 /// it, the scheduler gives Pacemaker's result.
 package struct UnitDefaults: Sendable {
     private static let attribute = "unit-defaults"
