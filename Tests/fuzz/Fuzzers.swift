@@ -99,5 +99,5 @@ private func fuzzReader(_ input: [UInt8]) {
         require(Set(names).count == names.count, "a parameter is repeated: \(names)")
         _ = reader.bannedNodes(of: primitive)
     }
-    for resource in RecordedResource.active(in: cib.child("status")?.children.first) { _ = resource.hasFailed }
+    for resource in StatusSection(inCIB: cib).nodes.flatMap(\.activeResources) { _ = resource.hasFailed }
 }

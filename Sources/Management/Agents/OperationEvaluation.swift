@@ -1,5 +1,3 @@
-package import XMLTree
-
 /// Compares an operation's result with the expected one. This is the only place that decides whether an operation
 /// failed.
 ///
@@ -48,17 +46,6 @@ package struct OperationEvaluation: Sendable, Equatable {
 
     /// Whether the resource is in the expected state but is likely to fail soon.
     package var isDegraded: Bool { status == .done && code != code.withoutDegradation && !isFailure }
-}
-
-extension OperationEvaluation {
-    /// Reads an `lrm_rsc_op` history entry. Missing attributes are treated as success.
-    package init(recorded entry: XMLElement) {
-        let status = entry["op-status"].map { Int32($0).flatMap(ExecutionStatus.init) ?? .error }
-        self.init(
-            status: status ?? .done, code: ResultCode(rawValue: entry["rc-code"].flatMap { Int32($0) } ?? 0),
-            expected: entry["transition-key"].flatMap { ResultCode(wantedBy: $0) } ?? .ok,
-            isProbe: entry["operation"] == "monitor" && entry["interval"] ?? "0" == "0")
-    }
 }
 
 extension ResultCode {

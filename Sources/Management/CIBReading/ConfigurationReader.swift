@@ -89,15 +89,15 @@ package struct ConfigurationReader: Sendable {
         let node = nodes.first { NodeName(name).matches($0["uname"]) }
         let id = node?.id ?? name
         let cluster = options["cluster-name"]
-        let state = status?.children.first { $0.name == "node_state" && $0.id == id }
+        let state = status?.children.first { $0.isKind(.node) && $0.id == id }.flatMap(RecordedNode.init)
         var attributes = [
             "#uname": node?["uname"] ?? name, "#id": id, "#is_dc": String(controller == id),
-            "#kind": node?["type"]?.lowercased() == "remote" || state?["remote_node"] == "true" ? "remote" : "cluster",
+            "#kind": node?["type"]?.lowercased() == "remote" || state?.isRemote == true ? "remote" : "cluster",
         ]
         attributes["#cluster-name"] = cluster
         attributes.merge(values(of: node, in: "instance_attributes")) { builtIn, _ in builtIn }
         attributes["#site-name"] = attributes["#site-name"] ?? attributes["site-name"] ?? cluster
-        return attributes.merging(values(of: state?.child("transient_attributes"), in: "instance_attributes")) { $1 }
+        return attributes.merging(values(of: state?.attributes.element(), in: "instance_attributes")) { $1 }
     }
 
     /// The words of the cluster option `acknowledged-risks`.

@@ -19,7 +19,7 @@ package struct References: Sendable {
     /// Visits every element except resource histories, which contain no references and make up most of a large CIB.
     private static func visit(_ element: XMLElement, _ body: (XMLElement) -> Void) {
         body(element)
-        if element.name == "lrm" { return }
+        if element.isKind(.history) { return }
         for child in element.children { visit(child, body) }
     }
 

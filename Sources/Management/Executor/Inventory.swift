@@ -1,5 +1,5 @@
 package import Agents
-internal import CIBReading
+package import CIBReading
 package import XMLTree
 
 /// The resources that may be active on a node, each with its agent, parameters, role, latest results, health state and
@@ -22,7 +22,7 @@ package struct Inventory: Sendable, Equatable {
     ///   must not stop those that it does not know.
     package init(journal texts: [String], isOfFormerCluster: Bool = false) {
         for element in texts.compactMap({ try? XMLElement(parsing: $0) }) {
-            guard let id = element.id, var item = InventoryItem(element) else { continue }
+            guard let id = element.id, var item = InventoryItem(RecordedResource(element)) else { continue }
             item.inherit(doubts: true)
             item.isReleased = item.isReleased || isOfFormerCluster
             items[id] = item
@@ -33,11 +33,11 @@ package struct Inventory: Sendable, Equatable {
     /// taken over: those of a lost connection say nothing about the resources.
     ///
     /// - Parameters:
-    ///   - histories: The node's `lrm_resource` elements.
+    ///   - histories: Those of the node's resources.
     ///   - parameters: Those with which resources were probably started there.
-    package init(histories: [XMLElement], parameters: [String: [XMLElement.Attribute]]) {
-        for element in histories {
-            guard let id = element.id, var item = InventoryItem(element), item.needsStop else { continue }
+    package init(histories: [RecordedResource], parameters: [String: [XMLElement.Attribute]]) {
+        for history in histories {
+            guard let id = history.id, var item = InventoryItem(history), item.needsStop else { continue }
             if let parameters = parameters[id] { item.suggest(parameters) }
             item.inherit(doubts: false)
             items[id] = item
@@ -61,20 +61,20 @@ package struct Inventory: Sendable, Equatable {
         items.filter { !$0.value.endsWithDaemon && $0.value.mayBeActive }.map(\.key)
     }
 
-    /// Returns the node's operation history as `lrm_resource` elements, sorted by ID. Those that a probe should confirm
+    /// Returns the node's operation history, sorted by ID. Those that a probe should confirm
     /// are marked (see `UnverifiedHistory`), and resources that are not listed are probed anyway.
     ///
     /// - Parameters:
     ///   - isIncluded: Selects resources by ID.
     ///   - recorded: Returns a resource's history in the node's CIB.
     package func history(
-        of isIncluded: (String) -> Bool = { _ in true }, recorded: (String) -> XMLElement?
-    ) -> [XMLElement] {
+        of isIncluded: (String) -> Bool = { _ in true }, recorded: (String) -> RecordedResource?
+    ) -> [RecordedResource] {
         items.filter { !$0.value.isReleased && isIncluded($0.key) }.sorted { $0.key < $1.key }.compactMap {
             id, item in
-            guard var element = item.element(id: id, recorded: recorded(id)) else { return nil }
-            if item.mayBeVerified { element[UnverifiedHistory.attribute] = "true" }
-            return element
+            guard var history = item.report(id: id, recorded: recorded(id)) else { return nil }
+            if item.mayBeVerified { history.isUnverified = true }
+            return history
         }
     }
 

@@ -26,8 +26,8 @@ struct InventoryItem: Sendable, Equatable {
     /// could ever succeed otherwise.
     private(set) var lastResort: LastResort?
     private(set) var migration: String?
-    /// Its `lrm_rsc_op` entries. An action that is running has a pending one, whatever `record-pending` says.
-    private(set) var records: [XMLElement] = []
+    /// Its history entries. An action that is running has a pending one, whatever `record-pending` says.
+    private(set) var records: [RecordedOperation] = []
     private(set) var isPromoted = false
     /// Whether an administrator has cleared its history after deleting it. It is then left running.
     var isReleased = false
@@ -45,9 +45,9 @@ struct InventoryItem: Sendable, Equatable {
 
     // MARK: - State
 
-    private var history: [XMLElement] { sortedHistory(records) }
+    private var history: OperationHistory { OperationHistory(records) }
 
-    var mayBeActive: Bool { endsWithDaemon ? mayEndActive(history) : hold.isHeld }
+    var mayBeActive: Bool { endsWithDaemon ? history.mayBeActive : hold.isHeld }
 
     /// Whether a stop is due before the resource may start again.
     var needsStop: Bool { mayBeActive || hold == .suspected && !endsWithDaemon }
@@ -61,12 +61,12 @@ struct InventoryItem: Sendable, Equatable {
     /// Whether it runs, as far as the results tell, and no action is about to change that.
     var isSteady: Bool {
         let history = history
-        return mayBeActive && hold != .unseen && unrecoveredFailure(in: history) == nil
-            && CIBReading.mayBeVerified(history)
+        return mayBeActive && hold != .unseen && history.unrecoveredFailure == nil
+            && history.mayBeVerified
     }
 
     /// Whether it may be active, and a probe may replace its history.
-    var mayBeVerified: Bool { mayBeActive && CIBReading.mayBeVerified(history) }
+    var mayBeVerified: Bool { mayBeActive && history.mayBeVerified }
 
     /// Whether a probe could not tell the cluster everything that the item does.
     var isWorthKeeping: Bool { needsStop || records.contains(where: \.outlastsStop) }
@@ -76,22 +76,22 @@ struct InventoryItem: Sendable, Equatable {
 
     /// Returns whether its last failure, which may have been recovered, was one of this operation.
     func hasFailed(_ key: OperationKey) -> Bool {
-        records.contains { $0.isLastFailure && $0["operation_key"] == key.description }
+        records.contains { $0.isLastFailure && $0.key == key.description }
     }
 
-    var lastCall: Int32 { records.compactMap { $0["call-id"].flatMap { Int32($0) } }.max() ?? 0 }
+    var lastCall: Int32 { records.lastCall }
 
-    /// Returns its `lrm_resource` element, or `nil` if a probe would tell as much.
+    /// Returns its history, or `nil` if a probe would tell as much.
     ///
-    /// - Parameter recorded: The element in the node's CIB. A failure that has been recovered is left out unless that
+    /// - Parameter recorded: The history in the node's CIB. A failure that has been recovered is left out unless that
     ///   has it too, because it may have expired.
-    func element(id: String, recorded: XMLElement?) -> XMLElement? {
-        let isFailing = unrecoveredFailure(in: history) != nil
+    func report(id: String, recorded: RecordedResource?) -> RecordedResource? {
+        let isFailing = history.unrecoveredFailure != nil
         let kept = records.filter { record in
-            !record.isLastFailure || isFailing || recorded?.childIndex("lrm_rsc_op", id: record.id) != nil
+            !record.isLastFailure || isFailing || recorded?.entries.contains { $0.id == record.id } == true
         }
         guard mayBeActive || kept.contains(where: \.outlastsStop) else { return nil }
-        return XMLElement.history(of: id, agent: agent, entries: kept)
+        return RecordedResource(id: id, agent: agent, entries: kept)
     }
 
     // MARK: - Results
@@ -198,7 +198,7 @@ struct InventoryItem: Sendable, Equatable {
             hold = !hasDoneNothing ? .started : result.status == .notInstalled ? .none : .suspected
             isPromoted = false
             if request.operation == "start" { migration = nil }
-            records.removeAll { $0["operation"] == "migrate_to" }
+            records.removeAll { $0.name == "migrate_to" }
         case "stop" where countsAsSuccess:
             (hold, isPromoted) = (.none, false)
             records.removeAll(where: \.isFinishedMigrationStep)
@@ -217,14 +217,14 @@ struct InventoryItem: Sendable, Equatable {
     }
 
     /// Adds history entries, each in place of the one with the same ID.
-    mutating func record(_ entries: [XMLElement]) {
+    mutating func record(_ entries: [RecordedOperation]) {
         records.removeAll { record in entries.contains { $0.id == record.id } }
         records += entries
     }
 
     /// Replaces the entries that record the same calls, as those that lack the digests from the agent's metadata.
-    mutating func amend(_ entries: [XMLElement]) {
-        records = records.map { old in entries.first { $0.id == old.id && $0["call-id"] == old["call-id"] } ?? old }
+    mutating func amend(_ entries: [RecordedOperation]) {
+        records = records.map { old in entries.first { $0.id == old.id && $0.call == old.call } ?? old }
     }
 
     mutating func cancel(_ key: OperationKey) { records.removeAll { $0.id == key.description } }
@@ -236,18 +236,18 @@ struct InventoryItem: Sendable, Equatable {
     /// A deleted resource is released, unless the cluster has been unable to run its agent. Its stop is then tried again.
     mutating func clearFailures(isDeleted: Bool) {
         let history = history
-        let refusal = unrecoveredFailure(in: history).flatMap { OperationEvaluation(recorded: $0).isRefusal ? $0 : nil }
+        let refusal = history.unrecoveredFailure.flatMap { $0.evaluation.isRefusal ? $0 : nil }
         isReleased = isDeleted && (refusal == nil || !mayBeActive)
         if mayBeActive, let refusal {
-            lastResort = isDeleted ? .giveUp : refusal["operation"] == "stop" ? .stopAsConfigured : lastResort
+            lastResort = isDeleted ? .giveUp : refusal.name == "stop" ? .stopAsConfigured : lastResort
         }
-        guard mayBeActive, let last = lastAction(in: history) ?? history.last else {
+        guard mayBeActive, let last = history.lastAction ?? history.last else {
             // A suspicion lasts until a stop has been tried with its parameters.
-            if let last = lastAction(in: history), last["operation"] == "stop", last.isFailure { hold = .none }
+            if let last = history.lastAction, last.name == "stop", last.isFailure { hold = .none }
             return records = []
         }
-        records.removeAll { $0.isRecurringOperation || $0.isFailure }
-        if last.isRecurringOperation || last.isFailure { recordProbe(replacing: last, problem: nil) }
+        records.removeAll { $0.isRecurring || $0.isFailure }
+        if last.isRecurring || last.isFailure { recordProbe(replacing: last, problem: nil) }
     }
 
     /// Turns the item into what a new executor can know. The monitors and actions have ended with the old one, so only
@@ -256,49 +256,50 @@ struct InventoryItem: Sendable, Equatable {
     /// - Parameter doubts: Whether such a resource counts as failed until it has been probed.
     mutating func inherit(doubts: Bool) {
         let history = history
-        guard let last = lastAction(in: history) ?? history.last else { return }
-        let failure = unrecoveredFailure(in: history)
+        guard let last = history.lastAction ?? history.last else { return }
+        let failure = history.unrecoveredFailure
         // The probe after the join finds it, with these parameters too.
         if hold == .suspected { return records = [] }
-        if last["operation"] == "migrate_to" {
+        if last.name == "migrate_to" {
             // No probe of this node shows how far the migration has come on its target.
-            records = [last.isPendingOperation ? ended(last, code: .genericError, reason: "it was interrupted") : last]
+            records = [last.isPending ? ended(last, code: .genericError, reason: "it was interrupted") : last]
             return
         }
-        records.removeAll { $0.isRecurringOperation || $0.isLastFailure || $0.isPendingOperation || $0.isFailure }
+        records.removeAll { $0.isRecurring || $0.isLastFailure || $0.isPending || $0.isFailure }
         // A service that had stopped may have been started by hand since.
-        let isDead = failure.map { $0.isRecurringOperation && recordedResult($0) == .notRunning } ?? false
+        let isDead = failure.map { $0.isRecurring && $0.code == .notRunning } ?? false
         let problem =
-            last.isPendingOperation
-            ? "lockstepd ended during the \(last["operation"] ?? "") action"
-            : isDead ? nil : failure.map { $0["exit-reason"] ?? "" }
-        if problem != nil || records.isEmpty || last.isRecurringOperation {
+            last.isPending
+            ? "lockstepd ended during the \(last.name ?? "") action"
+            : isDead ? nil : failure.map { $0.exitReason ?? "" }
+        if problem != nil || records.isEmpty || last.isRecurring {
             recordProbe(replacing: last, problem: doubts ? problem : nil)
         }
     }
 
     /// Records a probe that has found the resource as the item has it, or has failed if there is a `problem`.
-    private mutating func recordProbe(replacing last: XMLElement, problem: String?) {
-        let key = last["operation_key"] ?? ""
-        let resource = key.dropLast("_\(last["operation"] ?? "")_\(last["interval"] ?? "")".count)
+    private mutating func recordProbe(replacing last: RecordedOperation, problem: String?) {
+        let key = last.key ?? ""
+        let resource = key.dropLast("_\(last.name ?? "")_\(last.intervalText ?? "")".count)
         let expected: ResultCode = hold == .unseen ? .notRunning : isPromoted ? .runningPromoted : .ok
         var entry = last
-        for (name, value) in [
-            ("id", "\(resource)_last_0"), ("operation_key", "\(resource)_monitor_0"), ("operation", "monitor"),
-            ("interval", "0"), ("transition-key", "0:-1:\(expected.rawValue):00000000-0000-0000-0000-000000000000"),
-        ] { entry[name] = value }
+        entry.write([
+            "id": "\(resource)_last_0", "operation_key": "\(resource)_monitor_0", "operation": "monitor",
+            "interval": "0", "transition-key": "0:-1:\(expected.rawValue):00000000-0000-0000-0000-000000000000",
+            ResourceHold.attribute: recordedHold?.rawValue,
+        ])
         let code = problem == nil ? expected : isPromoted ? .failedPromoted : .genericError
-        entry[ResourceHold.attribute] = recordedHold?.rawValue
         record([ended(entry, code: code, reason: problem ?? "")])
     }
 
-    private func ended(_ entry: XMLElement, code: ResultCode, reason: String) -> XMLElement {
+    private func ended(_ entry: RecordedOperation, code: ResultCode, reason: String) -> RecordedOperation {
         var entry = entry
-        let call = max(lastCall, entry["call-id"].flatMap { Int32($0) } ?? 0, 1)
-        for (name, value) in [
-            ("call-id", String(call)), ("op-status", "0"), ("rc-code", String(code.rawValue)), ("exit-reason", reason),
-            ("transition-magic", "0:\(code.rawValue);\(entry["transition-key"] ?? "")"),
-        ] { entry[name] = value }
+        let call = max(lastCall, [entry].lastCall, 1)
+        let magic = "0:\(code.rawValue);\(entry.transitionKey ?? "")"
+        entry.write([
+            "call-id": String(call), "op-status": "0", "rc-code": String(code.rawValue), "exit-reason": reason,
+            "transition-magic": magic,
+        ])
         return entry
     }
 }
@@ -306,21 +307,22 @@ struct InventoryItem: Sendable, Equatable {
 // MARK: - Storage
 
 extension InventoryItem {
-    /// Reads an `lrm_resource` element of the CIB or of the journal. Returns `nil` if it names no valid agent.
-    init?(_ element: XMLElement) {
-        guard let agent = AgentReference(of: element) else { return nil }
+    /// Reads a history of the CIB or of the journal. Returns `nil` if it names no valid agent.
+    init?(_ resource: RecordedResource) {
+        guard let agent = resource.agent else { return nil }
+        let element = resource.element
         self.agent = agent
         parameters = element.child("parameters").map(Self.pairs)
         cloneSettings = element.child("clone").map(Self.pairs) ?? []
-        records = element.children("lrm_rsc_op").filter { $0["operation"] != "notify" }
-        isPromoted = endsPromoted(history)
+        records = resource.entries.filter { $0.name != "notify" }
+        isPromoted = history.mayBePromoted
         isReleased = element["released"] == "true"
-        let last = lastAction(in: history)
+        let last = history.lastAction
         let recorded = element[ResourceHold.attribute].flatMap(ResourceHold.init) ?? last?.hold
         hold =
             recorded.flatMap { $0.isInDoubt ? $0 : nil }
-            ?? (recorded == .started || mayEndActive(history) ? .started : .none)
-        migration = last?[migrationAttribute]
+            ?? (recorded == .started || history.mayBeActive ? .started : .none)
+        migration = last?.migration
         passedCheck = element["passed-check"]
     }
 
@@ -332,14 +334,14 @@ extension InventoryItem {
     mutating func suggest(_ parameters: [XMLElement.Attribute]) {
         let start = OperationRequest(
             resource: "", agent: agent, operation: "start", attributes: parameters, transitionKey: "")
-        guard lastAction(in: history)?["op-digest"] == OperationDigests(start, metadata: nil).all
+        guard history.lastAction?.digest == OperationDigests(start, metadata: nil).all
         else { return }
         self.parameters = parameters
     }
 
     /// Returns the item as the journal stores it.
     func stored(id: String) -> XMLElement {
-        var element = XMLElement.history(of: id, agent: agent, entries: records)
+        var element = RecordedResource(id: id, agent: agent, entries: records).element
         element["released"] = isReleased ? "true" : nil
         element[ResourceHold.attribute] = hold.rawValue
         element["passed-check"] = passedCheck
@@ -355,9 +357,7 @@ extension AgentReference {
     var endsWithDaemon: Bool { standard == .stonith || isConnection }
 }
 
-extension XMLElement {
-    fileprivate var isProbe: Bool { self["operation"] == "monitor" && !isRecurringOperation }
-    fileprivate var isFailure: Bool { OperationEvaluation(recorded: self).isFailure }
+extension RecordedOperation {
     /// Whether the entry matters after a stop: a failure may ban the node, and a migration may have left a copy behind.
-    fileprivate var outlastsStop: Bool { isFailure && !isProbe || self["operation"] == "migrate_to" }
+    fileprivate var outlastsStop: Bool { isFailure && !isProbe || name == "migrate_to" }
 }

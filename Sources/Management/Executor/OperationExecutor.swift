@@ -1,7 +1,7 @@
 package import Agents
 package import Basics
-internal import CIBReading
-package import XMLTree
+package import CIBReading
+internal import XMLTree
 
 /// Schedules resource operations on one node. It runs one operation at a time per resource, repeats recurring monitors,
 /// and reports results.
@@ -329,7 +329,7 @@ package struct OperationExecutor: Sendable {
         case nil: return []  // The run belongs to another core or has already finished.
         case .metadata(let agent):
             return metadata.store(outcome, of: agent).map(complete).flatMap { result in
-                let entries = OperationRecord(result, node: settings.nodeName).elements
+                let entries = OperationRecord(result, node: settings.nodeName).entries
                 return updateInventory(result.request.resource) { $0.amend(entries) } + [.finished(result)]
             }
         case .operation(let resource):
@@ -467,7 +467,7 @@ package struct OperationExecutor: Sendable {
         let (metadata, node) = (metadata[request.agent], settings.nodeName)
         return updateInventory(request.resource, creatingFrom: request) { item in
             item.learn(from: &result)
-            item.record(OperationRecord(result.withDigests(from: metadata), node: node).elements)
+            item.record(OperationRecord(result.withDigests(from: metadata), node: node).entries)
         }
     }
 
@@ -543,12 +543,12 @@ extension OperationExecutor {
         (resources[resource]?.recurringKeys ?? []).sorted { ($0.operation, $0.interval) < ($1.operation, $1.interval) }
     }
 
-    /// Returns whether a resource's `lrm_resource` element shows the last result of one of its recurring operations, or
+    /// Returns whether a resource's history shows the last result of one of its recurring operations, or
     /// there has been none.
     ///
     /// Only the results that differ from the last one are reported. If the record of one is lost, as when a client
     /// deletes it, the CIB would stay wrong until the next change.
-    package func isRecorded(_ key: OperationKey, in history: XMLElement?) -> Bool {
+    package func isRecorded(_ key: OperationKey, in history: RecordedResource?) -> Bool {
         guard let operation = resources[key.resource]?.operations.first(where: { $0.key == key && !$0.isCancelled })
         else { return true }
         return operation.reported == nil || history.map(operation.isRecorded) ?? false

@@ -1,6 +1,6 @@
 internal import Agents
 internal import Basics
-internal import CIBReading
+package import CIBReading
 package import XMLTree
 
 /// An entry of a resource's operation history: an `lrm_rsc_op` element of the CIB's status section.
@@ -31,21 +31,23 @@ package struct OperationRecord: Sendable, Equatable {
     /// | As expected | `RSC_last_0` | `RSC_OPERATION_INTERVAL` |
     ///
     /// Migrations and notifications have entries of their own.
-    package var elements: [XMLElement] {
+    package var entries: [RecordedOperation] {
         if result.confirmsHistory { return [] }
-        guard result.reloadRecordedAs == "promote", result.judgement.isFailure else { return ids.map(element) }
+        guard result.reloadRecordedAs == "promote", result.judgement.isFailure else { return ids.map(entry) }
         // The pending reload has replaced the record of the promotion. Without it, the recovery would skip the demotion.
         var (failure, promotion) = (self, self)
         failure.result.reloadRecordedAs = "start"
         (promotion.result.status, promotion.result.code, promotion.result.exitReason) = (.done, .ok, "")
         promotion.result.callID -= 1
-        return failure.elements.prefix(1) + promotion.elements
+        return failure.entries.prefix(1) + promotion.entries
     }
 
-    /// The `lrm_resource` element that adds the result to the history when it is merged into it.
-    package var history: XMLElement {
-        var history = XMLElement.history(of: result.request.resource, agent: result.request.agent, entries: elements)
-        if result.request.verifies != nil { history[UnverifiedHistory.attribute] = "false" }
+    package var elements: [XMLElement] { entries.map(\.element) }
+
+    /// What adds the result to the resource's history when it is merged into it.
+    package var history: RecordedResource {
+        var history = RecordedResource(id: result.request.resource, agent: result.request.agent, entries: entries)
+        if result.request.verifies != nil { history.isUnverified = false }
         return history
     }
 
@@ -87,14 +89,13 @@ package struct OperationRecord: Sendable, Equatable {
         return (result.status, result.code)
     }
 
-    private func element(_ id: String) -> XMLElement {
+    private func entry(_ id: String) -> RecordedOperation {
         let request = result.request
         let (status, code) = outcome
         let magic = "\(status.rawValue):\(code.rawValue);\(request.transitionKey)"
         let isMigration = request.operation == "migrate_to" || request.operation == "migrate_from"
-        return XMLElement(
-            "lrm_rsc_op",
-            [
+        return RecordedOperation(
+            attributes: [
                 "id": id,
                 "operation_key": key,
                 "operation": operation,
@@ -113,8 +114,8 @@ package struct OperationRecord: Sendable, Equatable {
                 "queue-time": String(result.queueTime.milliseconds),
                 "migrate_source": isMigration ? request["CRM_meta_migrate_source"] : nil,
                 "migrate_target": isMigration ? request["CRM_meta_migrate_target"] : nil,
-                migrationAttribute: result.migration,
-                sinceLastWorkedAttribute: result.sinceLastWorked.map { String($0.milliseconds) },
+                "migration": result.migration,
+                "since-last-worked": result.sinceLastWorked.map { String($0.milliseconds) },
                 ResourceHold.attribute: result.hold?.rawValue,
                 "op-digest": result.digests.all,
                 "op-force-restart": result.digests.restartParameters,

@@ -63,21 +63,20 @@ struct Operation: Sendable {
         return WallTime(seconds: lastChange.seconds + 1)
     }
 
-    /// Returns whether an `lrm_resource` element shows the last reported result.
-    func isRecorded(in history: XMLElement) -> Bool {
+    /// Returns whether a history shows the last reported result.
+    func isRecorded(in history: RecordedResource) -> Bool {
         guard let reported else { return true }
         let name = key.description
-        let results = history.children.filter { $0["operation_key"] == name && $0["call-id"] != "-1" }
-        if let entry = sortedHistory(results).last, entry["call-id"] == String(callID),
-            entry["op-status"] == String(reported.status.rawValue), recordedResult(entry) == reported.code
+        if let entry = OperationHistory(history.entries.filter { $0.key == name && $0.call != -1 }).last,
+            entry.call == Int64(callID), entry.status == reported.status, entry.code == reported.code
         {
             return true
         }
         if reported.status == .done, reported.code == request.expectedCode { return false }
         // All failures of a resource share one entry. Another monitor, the DC or an administrator may have taken it.
-        guard let other = history.children.first(where: \.isLastFailure) else { return false }
-        let call = other["call-id"].flatMap { Int32($0) } ?? -1
-        return other["operation_key"] != name && (other.isRecurringOperation || call < 0 || call > callID)
+        guard let other = history.lastFailure else { return false }
+        let call = other.call ?? -1
+        return other.key != name && (other.isRecurring || call < 0 || call > Int64(callID))
     }
 
     var key: OperationKey { request.key }

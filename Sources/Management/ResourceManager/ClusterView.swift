@@ -63,8 +63,8 @@ struct ClusterView {
         ConfigurationReader(configuration, in: document.root, clock: clock)
     }
 
-    /// Returns the `lrm_resource` elements of the resources that `shutdown-lock` has locked to a node.
-    func lockedResources(of node: some NodeStateOwner) -> [XMLElement] {
+    /// Returns the empty histories of the resources that `shutdown-lock` has locked to a node.
+    func lockedResources(of node: some NodeStateOwner) -> [RecordedResource] {
         options.locksAtShutdown ? document.shutdownLockedResources(of: node) : []
     }
 
@@ -86,7 +86,7 @@ struct ClusterView {
 
     func name(of place: OperationTarget) -> String { place.remote ?? name(of: place.member) }
 
-    func name(of node: NodeStateID) -> String { document.nodeState(of: node)?["uname"] ?? node.stateID }
+    func name(of node: NodeStateID) -> String { document.nodeState(of: node)?.name ?? node.stateID }
 
     func named(_ node: NodeID) -> NamedNode { NamedNode(id: node, name: name(of: node)) }
 
@@ -102,7 +102,7 @@ struct ClusterView {
     /// regard to case. This works for both cluster nodes and remote nodes.
     func configuredName(_ name: NodeName) -> String {
         if let node = node(named: name.description) { return self.name(of: node) }
-        return name.spelling(among: document.status.children.compactMap { $0["uname"] })
+        return name.spelling(among: document.recordedNodes.compactMap(\.name))
     }
 
     /// Returns the `node_state` ID of the named cluster node or remote node, or `nil` if there is no such node.

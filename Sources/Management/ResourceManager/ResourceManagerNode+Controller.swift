@@ -44,8 +44,9 @@ extension ResourceManagerNode {
     private func withTimeoutOfFormerAgent(_ order: ActionRequest) -> ActionRequest {
         guard !configuration.deleted.isEmpty,
             let history = document.history(of: order.request.resource, on: order.place),
-            let former = configuration.deleted.operations(of: DeletedResources.name(of: history))?.children.first(
-                where: { $0["name"] == order.request.operation }),
+            let former = configuration.deleted.operations(of: DeletedResources.name(of: history.element))?.children
+                .first(
+                    where: { $0["name"] == order.request.operation }),
             let timeout = former["timeout"].flatMap({ Duration(timeText: $0) })?.milliseconds,
             timeout > order.request.timeout.milliseconds
         else { return order }

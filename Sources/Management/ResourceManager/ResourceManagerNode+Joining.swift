@@ -1,5 +1,6 @@
 import Basics
 import CIB
+import CIBReading
 import Executor
 import Replication
 

@@ -54,8 +54,8 @@ extension ResourceManagerNode {
 
     /// Writes this node's transient attributes to the journal if they have changed, and the CIB has all of them.
     mutating func rememberAttributes() {
-        guard let state = document.nodeState(of: settings.node), state["join"] == "member",
-            state[Joining.incarnationAttribute] ?? String(lifecycle.incarnation) == String(lifecycle.incarnation),
+        guard let state = document.nodeState(of: settings.node), state.join == .member,
+            state.incarnation ?? lifecycle.incarnation == lifecycle.incarnation,
             !membership.joining.owesReport, let changed = attributes.inheritanceIfChanged(state, of: settings.node)
         else { return }
         emit(.noteInJournal(.remember(.attributes, changed.element.compact())))
@@ -77,10 +77,10 @@ extension ResourceManagerNode {
     /// Forgets the deleted resources that no node is known to run. Call this only while the cluster is idle.
     mutating func forgetStoppedResources() {
         guard !configuration.deleted.isEmpty else { return }
-        let recorded = document.status.children.flatMap { $0.child("lrm")?.child("lrm_resources")?.children ?? [] }
+        let recorded = document.recordedNodes.flatMap(\.resources)
         let needed = Set(
             (recorded.compactMap(\.id) + operations.resourcesThatMayRun).map(baseName)
-                + recorded.map(DeletedResources.name))
+                + recorded.map { DeletedResources.name(of: $0.element) })
         updateDeletedResources { $0.forget { !needed.contains($0) } }
     }
 }

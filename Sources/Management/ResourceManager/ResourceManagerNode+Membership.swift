@@ -1,5 +1,6 @@
 package import Basics
 import CIB
+import CIBReading
 import Fencing
 import Replication
 import XMLTree
@@ -150,13 +151,12 @@ extension ResourceManagerNode {
         var state = FencingState(
             ring: view.ring, isQuorate: view.isQuorate, isFencingEnabled: configuration.options.isFencingEnabled,
             members: [], down: [])
-        for recorded in document.status.children
-        where recorded.name == "node_state" && recorded["remote_node"] != "true" {
-            guard let node = recorded.id.flatMap({ UInt32($0) }).map({ NodeID($0) }) else { continue }
+        for recorded in document.recordedNodes where !recorded.isRemote {
+            guard let node = recorded.nodeID else { continue }
             state.recorded.insert(node)
-            if recorded["in_ccm"] == "true" {
+            if recorded.isMember {
                 if membership.members.contains(where: { $0.node == node }) { state.members.insert(node) }
-            } else if !fencing.fencer.holdings.mayHoldLocks(settings.name(of: node) ?? recorded["uname"] ?? "") {
+            } else if !fencing.fencer.holdings.mayHoldLocks(settings.name(of: node) ?? recorded.name ?? "") {
                 state.down.insert(node)
             }
         }

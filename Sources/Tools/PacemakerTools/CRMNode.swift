@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import CIBReading
 internal import CRMCommands
 internal import CommandSession
 internal import Scheduler
@@ -87,7 +88,7 @@ private struct ListedNode {
 private func listNodes(_ session: Session) throws(CommandFailure) -> [ListedNode] {
     let connection = try session.connection()
     if let members = try connection.activity()?.members,
-        try connection.query(xpath: "/cib/status/node_state[@remote_node='true']").isEmpty
+        try connection.query(xpath: StatusPath.remoteNodes).isEmpty
     {
         return try connection.query(xpath: "/cib/configuration/nodes/node").map { node in
             let name = node["uname"] ?? ""

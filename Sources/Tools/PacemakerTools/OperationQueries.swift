@@ -1,5 +1,6 @@
 internal import Agents
 internal import CIB
+internal import CIBReading
 internal import CRMCommands
 internal import CommandSession
 internal import Scheduler
@@ -24,15 +25,16 @@ func answerOperationQuery(_ session: Session, _ arguments: Arguments) throws(Com
     if let node, !status.nodes.contains(where: { $0.name == node }) { throw .noSuchObject("Node '\(node)' not found") }
     var output = ToolPrinter(session).output(arguments)
     output.begin(nil, XMLElement("operations"))
-    for state in document.status.children("node_state") {
-        guard let name = state["uname"], node == nil || node == name else { continue }
-        for recorded in state.child("lrm")?.child("lrm_resources")?.children ?? [] {
+    for state in document.recordedNodes {
+        guard let name = state.name, node == nil || node == name else { continue }
+        for recorded in state.resources {
             guard let id = recorded.id, arguments.value("resource").map({ $0 == id }) ?? true else { continue }
-            let operations = recorded.recordedOperations(sinceStart: !arguments.has("list-all-operations"))
+            let history = recorded.operations
+            let operations = arguments.has("list-all-operations") ? Array(history) : history.sinceStart
             let resource = status.resources(named: id).flatMap(\.instances).first
             for operation in operations {
                 output.item(
-                    "\(resource?.heading ?? "Unknown resource \(id)"): \(operation.operationText(on: name))",
+                    "\(resource?.heading ?? "Unknown resource \(id)"): \(operation.text(on: name))",
                     element(operation, id, resource, on: name))
             }
         }
@@ -43,19 +45,19 @@ func answerOperationQuery(_ session: Session, _ arguments: Arguments) throws(Com
 }
 
 private func element(
-    _ operation: XMLElement, _ id: String, _ resource: ResourceCondition?, on node: String
+    _ operation: RecordedOperation, _ id: String, _ resource: ResourceCondition?, on node: String
 ) -> XMLElement {
     var name: String?
     if let resource, case .primitive(let agent) = resource.kind {
         name = "\(agent.standard ?? ""):\(agent.provider ?? ""):\(agent.type ?? "")"
     }
-    let time = Int64(operation["last-rc-change"] ?? "").flatMap { $0 > 0 ? TimeText.local.local($0) : nil }
+    let time = operation.changed.flatMap { $0 > 0 ? TimeText.local.local($0) : nil }
     return XMLElement(
         "operation",
         [
-            "op": operation["operation_key"] ?? operation.id, "node": node, "call": operation["call-id"],
-            "rc": operation["rc-code"], "status": OperationEvaluation(recorded: operation).status.description,
+            "op": operation.key ?? operation.id, "node": node, "call": operation.callText,
+            "rc": operation.codeText, "status": operation.evaluation.status.description,
             "rsc": id,
-            "agent": name, "last-rc-change": time, "exec-time": time == nil ? nil : operation["exec-time"] ?? "0",
+            "agent": name, "last-rc-change": time, "exec-time": time == nil ? nil : operation.durationText ?? "0",
         ])
 }

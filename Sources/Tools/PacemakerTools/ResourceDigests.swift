@@ -1,5 +1,6 @@
 internal import Agents
 internal import Basics
+internal import CIBReading
 internal import Scheduler
 internal import ToolSupport
 internal import XMLTree
@@ -15,7 +16,7 @@ struct ResourceDigests {
     private let interval: Duration
     private let parameters: [String: String]
     /// The history entry of the resource's last start on the node.
-    private let entry: XMLElement?
+    private let entry: RecordedOperation?
 
     /// Calculates the digests of resource `id` on `node`.
     ///
@@ -34,11 +35,8 @@ struct ResourceDigests {
         parameters = parameters.filter { !$0.key.hasPrefix("CRM_meta_") }
         if interval > .zero { parameters["CRM_meta_timeout"] = timeout }
         self.parameters = parameters
-        let histories =
-            input.cib.child("status")?.children("node_state").first { $0["uname"] == node }?.child("lrm")?
-            .child("lrm_resources")?.children ?? []
-        let entries = histories.first { $0.id == id }?.children ?? []
-        entry = entries.first { $0["operation"] == "start" } ?? entries.first { $0["op-force-restart"] != nil }
+        let entries = StatusSection(inCIB: input.cib).history(of: id, onNodeNamed: node)?.entries ?? []
+        entry = entries.first { $0.name == "start" } ?? entries.first { $0.restartParameters != nil }
     }
 
     func report(_ output: inout ToolOutput) {
@@ -48,12 +46,11 @@ struct ResourceDigests {
                 "digests",
                 ["resource": id, "node": node, "task": "start", "interval": "\(interval.milliseconds)ms"]))
         report("all", "all parameters", parameters, &output)
-        let names = { (text: String?) in text.map { Set($0.split(separator: " ").map(String.init)) } }
         let plain = parameters.filter { !$0.key.hasPrefix("CRM_meta_") }
-        if let secret = names(entry?["op-secure-params"]) {
+        if let secret = entry?.privateParameters {
             report("nonprivate", "non-private parameters", plain.filter { !secret.contains($0.key) }, &output)
         }
-        if let restarting = names(entry?["op-force-restart"]) {
+        if let restarting = entry?.restartParameters {
             let values = plain.filter { restarting.contains($0.key) }
             report("nonreloadable", "non-reloadable parameters", values, &output)
         }

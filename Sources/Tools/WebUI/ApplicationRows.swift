@@ -5,7 +5,6 @@ internal import CIB
 internal import CIBReading
 internal import JSONText
 internal import NodeTasks
-internal import XMLTree
 
 /// What the overview shows about each application, apart from its state and nodes, which the status has.
 struct ApplicationRows {
@@ -37,14 +36,13 @@ struct ApplicationRows {
     /// For each node, when the cluster last started the application there, or found it running, on that node's clock.
     private func starts(of id: String) -> JSON {
         .array(
-            document.status.children("node_state").compactMap { state in
-                let entry = state.child("lrm")?.child("lrm_resources")?.children.first { $0.id.map(baseName) == id }
-                guard let last = entry.flatMap({ sortedHistory(of: $0).last { !$0.isRecurringOperation } }),
-                    let time = last["last-rc-change"].flatMap({ Int64($0) })
+            document.recordedNodes.compactMap { state in
+                let history = state.resources.first { $0.id.map(baseName) == id }
+                guard let last = history?.operations.lastAction, let time = last.changed
                 else { return nil }
                 return .object([
-                    "node": .string(state["uname"] ?? ""), "time": .number(Double(time)),
-                    "exact": .bool(last["operation"] == "start"),
+                    "node": .string(state.name ?? ""), "time": .number(Double(time)),
+                    "exact": .bool(last.name == "start"),
                 ])
             })
     }

@@ -22,8 +22,10 @@ package struct DatabaseState {
         self.resource = resource
         nodes = reader.nodes.compactMap { $0["type"] == "remote" ? nil : $0["uname"] }
         attributes = status.memberNodes.reduce(into: [:]) { all, member in
-            let sets = states.first { $0.id == member.id.description }?.children.flatMap(\.children) ?? []
-            for pair in sets.flatMap(\.children) { all[member.name, default: [:]][pair["name"] ?? ""] = pair["value"] }
+            let state = states.first { $0.id == member.id.description }.flatMap(RecordedNode.init)
+            for each in state?.listedAttributes ?? RecordedAttributes() {
+                all[member.name, default: [:]][each.name] = each.value
+            }
         }
         details = attributes.mapValues { NodeDetails(parsing: $0[NodeDetails.attribute(of: resource)]) }
         // Each node of a pair has quorum on its own, so the other must be known to be down.

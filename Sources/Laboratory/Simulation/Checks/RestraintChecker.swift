@@ -34,7 +34,7 @@ struct RestraintChecker {
             else { continue }
             let failed = (state.child("lrm")?.child("lrm_resources")?.children ?? []).filter { history in
                 history.children.contains {
-                    $0["operation"] == "stop" && !$0.isPendingOperation && $0["rc-code"] != "0"
+                    $0["operation"] == "stop" && $0["op-status"] != "-1" && $0["rc-code"] != "0"
                 }
             }.compactMap(\.id)
             var isInterrupted = false

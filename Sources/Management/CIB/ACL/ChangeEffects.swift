@@ -68,7 +68,7 @@ struct ChangeEffects {
     // MARK: - References
 
     private func references(in element: XMLElement) -> Set<String> {
-        guard element.name != "lrm" else { return [] }
+        guard !element.isKind(.history) else { return [] }
         return element.children.reduce(into: element["id-ref"].map { [$0] } ?? []) { $0.formUnion(references(in: $1)) }
     }
 
@@ -77,7 +77,7 @@ struct ChangeEffects {
         in element: XMLElement, _ access: AccessTree, remaining: Set<String>, _ before: PossibleValues,
         _ after: PossibleValues
     ) throws(CIBFailure) {
-        guard !remaining.isEmpty, element.name != "lrm" else { return }
+        guard !remaining.isEmpty, !element.isKind(.history) else { return }
         if let id = element["id-ref"], remaining.contains(id), access.level < .write,
             before.expanded(element) != after.expanded(element)
         {
@@ -93,7 +93,7 @@ struct ChangeEffects {
     /// The scheduler would fence a node that it has never seen, and a fence device may reach a host of that name.
     private func checkNewNodes() throws(CIBFailure) {
         func nodes(in cib: CIBDocument) -> Set<[String?]> {
-            let entries = (cib.section(.nodes)?.children ?? []) + cib.status.children("node_state")
+            let entries = (cib.section(.nodes)?.children ?? []) + cib.status.children(kind: .node)
             return Set(entries.filter { $0["uname"] != nil }.map { [$0.id, $0["uname"]] })
         }
         guard !nodes(in: new).isSubset(of: nodes(in: old)),
@@ -108,8 +108,8 @@ struct ChangeEffects {
             Set((cib.section(.nodes)?.children ?? []).filter { $0["type"] ?? "member" != "member" }.map(\.id))
         }
         let changed = nonMembers(in: new).subtracting(nonMembers(in: old))
-        for state in old.status.children where changed.contains(state.id) && state["remote_node"] != "true" {
-            guard level(of: [("status", nil), ("node_state", state.id)]) < .write else { continue }
+        for state in old.recordedNodes where changed.contains(state.id) && !state.isRemote {
+            guard level(ofNode: state.id) < .write else { continue }
             throw refusal("change the type of a cluster node, which requires write access to its node_state")
         }
     }
@@ -125,7 +125,7 @@ struct ChangeEffects {
         for key in Set(present.keys).union(wanted.keys).sorted() where present[key] != wanted[key] {
             // A node that is removed takes its attributes with it.
             guard nodes.contains(key.owner) else { continue }
-            if key.name == "terminate", level(of: [("status", nil), ("node_state", key.owner)]) < .write {
+            if key.name == "terminate", level(ofNode: key.owner) < .write {
                 throw refusal("change the attribute terminate, which requires write access to the node's node_state")
             }
             guard provided.contains(key.name), isFromClient || !key.name.hasPrefix(ProvidedAttributes.deletionPrefix)
@@ -134,6 +134,10 @@ struct ChangeEffects {
             if !key.name.hasPrefix("#"), level(of: [("configuration", nil), ("resources", nil)]) == .write { continue }
             throw CIBFailure(.forbidden, ProvidedAttributes.refusal(of: key.name))
         }
+    }
+
+    private func level(ofNode id: String?) -> AccessLevel {
+        level(of: [("status", nil), (StatusElement.node.rawValue, id)])
     }
 
     /// Returns the user's access to an element of the old CIB or, if it is missing, to its nearest ancestor.
@@ -201,8 +205,8 @@ private struct PossibleValues {
     /// Returns the permanent and transient attributes. The owner is the node's ID.
     func nodeAttributes(status: XMLElement, where isWanted: (String) -> Bool) -> [Key: [Candidate]] {
         var found: [Key: [Candidate]] = [:]
-        for node in (configuration.child("nodes")?.children ?? []) + status.children("node_state") {
-            for source in [node] + node.children("transient_attributes") {
+        for node in (configuration.child("nodes")?.children ?? []) + status.children(kind: .node) {
+            for source in [node] + node.children(kind: .attributes) {
                 add("instance_attributes", of: source, as: node.id ?? "", to: &found, isWanted)
             }
         }

@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import XMLTree
 
 /// The values in the status section that could reveal a hidden parameter, taken out for one user. The digests of
@@ -49,7 +50,7 @@ struct RevealingStatus {
 
     private static func visit(_ root: inout XMLElement, _ body: (Place, inout XMLElement) -> Void) {
         func walk(_ element: inout XMLElement, node: String?, parent: String?) {
-            if element.name == "lrm_rsc_op" || element.name == "nvpair" {
+            if element.isKind(.operation) || element.name == "nvpair" {
                 body(Place(node: node, parent: parent, entry: element.id), &element)
             }
             for index in element.children.indices {

@@ -1,4 +1,5 @@
 internal import Agents
+internal import CIBReading
 internal import XMLTree
 
 /// A user's access to each node's status. Access to a `node_state` also governs information about that node that is not
@@ -38,7 +39,7 @@ extension ACLPermissions {
         var hidden: Set<String> = []
         var unseen = Array(zip(states, status.children))
         while let (element, access) = unseen.popLast() {
-            guard element.name == "lrm_resource", let id = element.id else {
+            guard element.isKind(.resource), let id = element.id else {
                 unseen += zip(element.children, access.children)
                 continue
             }

@@ -1,4 +1,5 @@
 internal import Basics
+internal import CIBReading
 package import XMLTree
 
 // A cluster checks each change as it arrives. These functions apply the same checks to what has not passed through a
@@ -15,7 +16,7 @@ extension CIBLimits {
         var content = root
         if let status = content.childIndex("status") {
             for state in content.children[status].children.indices {
-                content.children[status].children[state].children.removeAll { $0.name == "lrm" }
+                content.children[status].children[state].children.removeAll { $0.isKind(.history) }
             }
         }
         var budget = asOneChange ? WorkBudget(forRequestOn: CIBDocument().root, isRestricted: false) : .unlimited

@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import XMLTree
 
 /// Records which parts of the CIB the edits of one change have touched, and enforces the size and work limits on those
@@ -64,9 +65,9 @@ struct EditTrace {
 
     private mutating func noteID(_ element: XMLElement) {
         switch element.name {
-        case "primitive", "group", "clone", "master", "bundle", "template", "lrm_resource":
+        case "primitive", "group", "clone", "master", "bundle", "template", StatusElement.resource.rawValue:
             if let id = element.id { resources.insert(id) }
-        case "node_state":
+        case StatusElement.node.rawValue:
             if let id = element.id { nodeStates.insert(id) }
         default: break
         }

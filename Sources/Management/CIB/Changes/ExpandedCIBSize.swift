@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import XMLTree
 
 /// Measures the size and depth that a CIB has once every `id-ref` is replaced by the element that it refers to.
@@ -61,8 +62,8 @@ struct ExpandedCIBSize {
             result = Extent(bytes: result.bytes + definition.bytes, height: definition.height + 1)
         }
         // The history is in `/cib/status/node_state/lrm`, where clients cannot add anything.
-        let holdsHistory = ancestors == 2 && element.name == "node_state"
-        for child in element.children where !holdsHistory || child.name != "lrm" {
+        let holdsHistory = ancestors == 2 && element.isKind(.node)
+        for child in element.children where !holdsHistory || !child.isKind(.history) {
             let inner = try extent(of: child, ancestors: ancestors + 1)
             result = Extent(bytes: result.bytes + inner.bytes, height: max(result.height, inner.height + 1))
         }

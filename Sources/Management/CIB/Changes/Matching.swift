@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import XMLTree
 
 /// Identifies an element among its siblings by its name and its `id` or `id-ref`.
@@ -75,7 +76,7 @@ extension CIBSection {
         case "acl_role", "acl_target", "acl_group": .accessRules
         case "tag": .tags
         case "alert": .alerts
-        case "node_state", "tickets": .status
+        case StatusElement.node.rawValue, "tickets": .status
         default: CIBSection(rawValue: name)?.parent
         }
     }

@@ -1,5 +1,6 @@
 internal import Agents
 internal import Basics
+internal import CIBReading
 internal import XMLTree
 
 /// The parts of the CIB that only the cluster may change: node membership, node names and operation history.
@@ -28,8 +29,8 @@ struct ProtectedStatus {
             document.root.edit(at: path[...]) { $0 = before.status }
         } else if trace.changedStatus {
             // A patch can change a node state's ID, in which case the trace lists only the new ID.
-            let present = Set(document.status.children("node_state").compactMap(\.id))
-            let gone = before.status.children("node_state").compactMap(\.id).filter { !present.contains($0) }
+            let present = Set(document.recordedNodes.compactMap(\.id))
+            let gone = before.recordedNodes.compactMap(\.id).filter { !present.contains($0) }
             // Each touched state requires a search through all states.
             try trace.budget.charge(
                 trace.nodeStates.count * (document.status.children.count + before.status.children.count))
@@ -41,11 +42,9 @@ struct ProtectedStatus {
     }
 
     private var memberNodesBeforeChange: [NamedNode] {
-        before.status.children("node_state").compactMap { state in
-            guard state.isMember, let id = state.id.flatMap({ UInt32($0) }), let name = state["uname"] else {
-                return nil
-            }
-            return NamedNode(id: NodeID(id), name: name)
+        before.recordedNodes.compactMap { node in
+            guard node.isMember, let id = node.nodeID, let name = node.name else { return nil }
+            return NamedNode(id: id, name: name)
         }
     }
 
@@ -56,8 +55,8 @@ struct ProtectedStatus {
         let resources = document.section(.resources)
         document.root.edit(at: path[...]) { status in
             for id in touched.sorted() {
-                let known = before.status.children.first { $0.name == "node_state" && $0.id == id }
-                let index = status.childIndex("node_state", id: id)
+                let known = before.recordedNode(id: id)?.element
+                let index = status.childIndex(StatusElement.node.rawValue, id: id)
                 let state = Self.state(known, after: index.map { status.children[$0] }, resources)
                 switch (index, state) {
                 case (let index?, let state?): status.children[index] = state
@@ -79,23 +78,23 @@ struct ProtectedStatus {
     private static func state(
         _ known: XMLElement?, after edited: XMLElement?, _ resources: XMLElement?
     ) -> XMLElement? {
-        guard let edited else { return known.flatMap { $0.isMember ? $0 : nil } }
+        guard let edited else { return known.flatMap(RecordedNode.init)?.isMember == true ? known : nil }
         guard var state = known else {
             // For an unknown node, a client may set only transient attributes.
             var state = edited
             state.attributes.removeAll { !["id", "uname", "remote_node"].contains($0.name) }
-            state.children.removeAll { $0.name != "transient_attributes" }
+            state.children.removeAll { !$0.isKind(.attributes) }
             return state
         }
-        let attributes = edited.children("transient_attributes")
+        let attributes = edited.children(kind: .attributes)
         state.children = state.children.flatMap { child in
-            switch child.name {
-            case "lrm": [history(child, after: edited.child("lrm"), resources)]
-            case "transient_attributes": attributes
+            switch StatusElement(rawValue: child.name) {
+            case .history: [history(child, after: edited.child(kind: .history), resources)]
+            case .attributes: attributes
             default: [child]
             }
         }
-        if state.child("transient_attributes") == nil { state.children += attributes }
+        if state.child(kind: .attributes) == nil { state.children += attributes }
         return state
     }
 
@@ -113,10 +112,10 @@ struct ProtectedStatus {
     ) -> XMLElement {
         if edited == known { return known }
         var history = known
-        let remaining = Dictionary(grouping: edited?.child("lrm_resources")?.children ?? [], by: \.id)
+        let remaining = Dictionary(grouping: edited?.child(kind: .resourceList)?.children ?? [], by: \.id)
         var configured: Set<String?> = []
         resources?.forEachDescendant { configured.insert($0.id) }
-        history.withChild("lrm_resources") { list in
+        history.withChild(StatusElement.resourceList.rawValue) { list in
             list.children = list.children.compactMap { resource in
                 let name = baseName(resource.id ?? "")
                 guard let left = remaining[resource.id]?.first else {
@@ -130,9 +129,4 @@ struct ProtectedStatus {
         }
         return history
     }
-}
-
-extension XMLElement {
-    /// Whether this `node_state` belongs to a current cluster member.
-    fileprivate var isMember: Bool { self["in_ccm"] == "true" }
 }

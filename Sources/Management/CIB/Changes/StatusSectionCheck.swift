@@ -1,11 +1,12 @@
+internal import CIBReading
 internal import XMLTree
 
 /// Restricts the elements that clients may add to the status section, which the schema does not cover.
 enum StatusSectionCheck {
     private static let permittedChildren: [String: Set<String>] = [
-        "status": ["node_state", "tickets"],
-        "node_state": ["transient_attributes"],
-        "transient_attributes": ["instance_attributes", "utilization"],
+        "status": [StatusElement.node.rawValue, "tickets"],
+        StatusElement.node.rawValue: [StatusElement.attributes.rawValue],
+        StatusElement.attributes.rawValue: ["instance_attributes", "utilization"],
         "instance_attributes": ["nvpair"], "utilization": ["nvpair"],
         "tickets": ["ticket_state", "instance_attributes"],
     ]
@@ -17,19 +18,19 @@ enum StatusSectionCheck {
     static func check(_ element: XMLElement, madeFrom before: XMLElement?) throws(CIBFailure) {
         if element == before { return }
         var rest = Dictionary(grouping: (before?.children ?? []).reversed(), by: ElementKey.init)
-        var states = Set((before?.children("node_state") ?? []).compactMap(\.id))
+        var states = Set((before?.children(kind: .node) ?? []).compactMap(\.id))
         for child in element.children {
             let former = rest[ElementKey(child)]?.popLast()
             if former == nil {
                 guard permittedChildren[element.name]?.contains(child.name) == true else {
                     throw failure("\(child.name) cannot be added to \(element.name) in the status section", child)
                 }
-                guard child.name != "node_state" || child.id.map({ states.insert($0).inserted }) == true else {
+                guard !child.isKind(.node) || child.id.map({ states.insert($0).inserted }) == true else {
                     throw failure("a node_state must have a unique id", child)
                 }
             }
             // `ProtectedStatus` already reverts all history changes except deletions.
-            if child.name != "lrm" { try check(child, madeFrom: former) }
+            if !child.isKind(.history) { try check(child, madeFrom: former) }
         }
     }
 

@@ -1,3 +1,4 @@
+import Agents
 import Basics
 import Scheduler
 import XMLTree
@@ -97,18 +98,7 @@ struct ExplainedCluster {
     func hasMigrationHistory(_ name: String) -> Bool { migrationTarget(name) != nil }
 
     /// Returns the target node of the migration in a resource's history, or `nil` if there is no migration.
-    func migrationTarget(_ name: String) -> String? {
-        for state in input.cib.child("status")?.children("node_state") ?? [] {
-            for entry in state.child("lrm")?.child("lrm_resources")?.children ?? []
-            where FailureHistory.isSame(entry.id ?? "", name) {
-                for operation in entry.children
-                where ["migrate_to", "migrate_from"].contains(operation["operation"] ?? "") {
-                    return operation["migrate_target"] ?? "another node"
-                }
-            }
-        }
-        return nil
-    }
+    func migrationTarget(_ name: String) -> String? { history.migrationTargets[baseName(name)] }
 
     /// Returns sentences about cluster-wide conditions that affect every resource, such as maintenance mode or pending
     /// fencing. Loss of quorum is included only if `mentionsQuorum` is true.

@@ -1,8 +1,9 @@
 import Agents
 import Basics
+import CIBReading
 import XMLTree
 
-/// The failed operations and fail counts recorded in the CIB status section.
+/// The failed operations, fail counts and live migrations recorded in the CIB status section.
 struct FailureHistory {
     struct Failure {
         /// The resource's ID in the status section, which usually has no instance number for an anonymous clone.
@@ -19,48 +20,60 @@ struct FailureHistory {
         }
     }
 
-    let failures: [Failure]
-    /// The fail counts on each node, keyed by node name. Each entry is the resource name and the value of one
-    /// `fail-count-*` attribute.
-    private let failCounts: [String: [(name: String, value: String)]]
+    /// A primitive, without an instance number, on a named node.
+    private struct Place: Hashable {
+        let resource: String
+        let node: String
+
+        init(_ resource: String, on node: String) {
+            self.resource = baseName(resource)
+            self.node = node
+        }
+    }
+
+    private(set) var failures: [Failure] = []
+    /// The target of the first live migration in the history, by primitive.
+    private(set) var migrationTargets: [String: String] = [:]
+    private var failuresByPlace: [Place: [Failure]] = [:]
+    /// The values of the fail count attributes, of which each operation has its own.
+    private var failCounts: [Place: [String]] = [:]
 
     init(_ cib: XMLElement) {
-        var failures: [Failure] = []
-        var counts: [String: [(name: String, value: String)]] = [:]
-        for state in cib.child("status")?.children("node_state") ?? [] {
-            let node = state["uname"] ?? state.id ?? ""
-            state.child("transient_attributes")?.forEachDescendant { pair in
-                if pair.name == "nvpair", let name = FailureAttribute.parse(pair["name"] ?? ""), name.kind == .count {
-                    counts[node, default: []].append((String(name.resource), pair["value"] ?? ""))
-                }
+        for recorded in RecordedNode.all(inCIB: cib) {
+            let node = recorded.name ?? recorded.id ?? ""
+            for attribute in recorded.attributes {
+                guard let name = FailureAttribute.parse(attribute.name), name.kind == .count else { continue }
+                failCounts[Place(String(name.resource), on: node), default: []].append(attribute.value ?? "")
             }
-            for entry in state.child("lrm")?.child("lrm_resources")?.children("lrm_resource") ?? [] {
-                for operation in entry.children("lrm_rsc_op") where Self.isFailure(operation) {
-                    failures.append(
-                        Failure(
-                            resource: entry.id ?? "", node: node, operation: operation["operation"] ?? "",
-                            interval: operation["interval"] ?? "0",
-                            result: ResultCode(rawValue: operation["rc-code"].flatMap { Int32($0) } ?? 0),
-                            reason: operation["exit-reason"].flatMap { $0.isEmpty ? nil : $0 }))
-                }
+            for history in recorded.resources {
+                guard let id = history.id else { continue }
+                for entry in history.entries { add(entry, of: id, on: node) }
             }
         }
-        self.failures = failures
-        failCounts = counts
+    }
+
+    private mutating func add(_ entry: RecordedOperation, of resource: String, on node: String) {
+        if entry.isMigrationStep, migrationTargets[baseName(resource)] == nil {
+            migrationTargets[baseName(resource)] = entry.migrationTarget ?? "another node"
+        }
+        guard Self.isFailure(entry) else { return }
+        let failure = Failure(
+            resource: resource, node: node, operation: entry.name ?? "", interval: entry.intervalText ?? "0",
+            result: entry.code, reason: entry.exitReason.flatMap { $0.isEmpty ? nil : $0 })
+        failures.append(failure)
+        failuresByPlace[Place(resource, on: node), default: []].append(failure)
     }
 
     /// Returns a resource's failures on a node. Clone instances match with or without their instance number.
     func failures(of resource: String, on node: String) -> [Failure] {
-        failures.filter { $0.node == node && Self.isSame($0.resource, resource) }
+        failuresByPlace[Place(resource, on: node)] ?? []
     }
 
     /// Returns a resource's total fail count on a node, such as `3` or `INFINITY`, or `nil` if it is zero.
     func failCount(of resource: String, on node: String) -> String? {
-        let counts = (failCounts[node] ?? []).filter {
-            Self.isSame($0.name, resource) && $0.value != "0"
-        }
-        if counts.contains(where: { $0.value.uppercased().contains("INFINITY") }) { return "INFINITY" }
-        let sum = counts.compactMap { Int32($0.value) }.reduce(Int64(0)) { $0 + Int64($1) }
+        let counts = failCounts[Place(resource, on: node)] ?? []
+        if counts.contains(where: { $0.uppercased().contains("INFINITY") }) { return "INFINITY" }
+        let sum = counts.compactMap { Int32($0) }.reduce(Int64(0)) { $0 + Int64($1) }
         return sum > 0 ? String(sum) : nil
     }
 
@@ -68,8 +81,6 @@ struct FailureHistory {
         return recorded == resource || baseName(recorded) == baseName(resource)
     }
 
-    /// Whether a history entry records a failure.
-    static func isFailure(_ operation: XMLElement) -> Bool {
-        operation["rc-code"] != nil && OperationEvaluation(recorded: operation).isFailure
-    }
+    /// The scheduler ignores an entry without an exit code.
+    static func isFailure(_ entry: RecordedOperation) -> Bool { entry.isFailure && entry.recordedCode != nil }
 }

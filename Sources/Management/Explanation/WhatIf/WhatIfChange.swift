@@ -1,4 +1,5 @@
 import Basics
+import CIBReading
 import XMLTree
 
 /// A small CIB change that an administrator could make. `lockstep explain` simulates it to report how it would affect a
@@ -82,7 +83,7 @@ extension WhatIfChange.Edit {
         case .clearFailures(let resource): clearFailures(of: resource, &cib)
         case .grantTicket(let ticket): grant(ticket, &cib)
         case .forgetMigration(let resource):
-            editHistory(of: resource, &cib) { !["migrate_to", "migrate_from"].contains($0["operation"] ?? "") }
+            cib.editStatus { $0.editNodes { removeEntries(of: resource, from: &$0, where: \.isMigrationStep) } }
         case .prefer(let resource, let node, let score):
             let constraint = XMLElement(
                 "rsc_location",
@@ -145,9 +146,9 @@ extension WhatIfChange.Edit {
                 }
             }
         }
-        cib.withChild("status") { status in
-            for position in status.children.indices where status.children[position]["uname"] == node {
-                status.children[position].withChild("transient_attributes") { remove(&$0) }
+        cib.editStatus { status in
+            status.editNode(named: node) { recorded in
+                recorded.attributes.removeAll { !$0.isUtilization && names.contains($0.name) }
             }
         }
     }
@@ -155,18 +156,15 @@ extension WhatIfChange.Edit {
     private func join(_ node: String, _ cib: inout XMLElement) {
         removeAttributes(of: node, ["shutdown", "terminate", "standby"], &cib)
         let id = cib.child("configuration")?.child("nodes")?.children.first { $0["uname"] == node }?.id
-        cib.withChild("status") { status in
-            if !status.children.contains(where: { $0["uname"] == node }) {
-                status.children.append(XMLElement("node_state", ["id": id ?? node, "uname": node]))
-            }
-            for position in status.children.indices where status.children[position]["uname"] == node {
-                let wasMember = status.children[position]["crmd"] == "online"
-                status.children[position]["in_ccm"] = "true"
-                status.children[position]["crmd"] = "online"
-                status.children[position]["join"] = "member"
-                status.children[position]["expected"] = "member"
+        cib.editStatus { status in
+            if status.node(named: node) == nil { status.add(RecordedNode(id: id ?? node, name: node)) }
+            status.editNode(named: node) { recorded in
                 // The history of a node that was offline is out of date.
-                if !wasMember { status.children[position].children.removeAll { $0.name == "lrm" } }
+                if !recorded.isOnline { recorded.eraseHistory() }
+                recorded.isMember = true
+                recorded.isOnline = true
+                recorded.join = .member
+                recorded.expected = .member
             }
         }
     }
@@ -183,34 +181,22 @@ extension WhatIfChange.Edit {
     }
 
     private func clearFailures(of resource: String, _ cib: inout XMLElement) {
-        editHistory(of: resource, &cib) { !FailureHistory.isFailure($0) }
-        cib.withChild("status") { status in
-            for position in status.children.indices {
-                guard let part = status.children[position].childIndex("transient_attributes") else { continue }
-                for set in status.children[position].children[part].children.indices {
-                    status.children[position].children[part].children[set].children.removeAll { pair in
-                        guard let recorded = FailureAttribute.parse(pair["name"] ?? "")?.resource else { return false }
-                        return FailureHistory.isSame(String(recorded), resource)
-                    }
+        cib.editStatus { status in
+            status.editNodes { node in
+                removeEntries(of: resource, from: &node, where: FailureHistory.isFailure)
+                node.attributes.removeAll { attribute in
+                    guard let recorded = FailureAttribute.parse(attribute.name)?.resource else { return false }
+                    return FailureHistory.isSame(String(recorded), resource)
                 }
             }
         }
     }
 
-    /// Edits a resource's history entries on all nodes, and removes those for which `keep` returns false.
-    private func editHistory(of resource: String, _ cib: inout XMLElement, _ keep: (inout XMLElement) -> Bool) {
-        cib.withChild("status") { status in
-            for state in status.children.indices {
-                guard let lrm = status.children[state].childIndex("lrm"),
-                    let list = status.children[state].children[lrm].childIndex("lrm_resources")
-                else { continue }
-                let entries = status.children[state].children[lrm].children[list].children
-                for entry in entries.indices where FailureHistory.isSame(entries[entry].id ?? "", resource) {
-                    var kept: [XMLElement] = []
-                    for var operation in entries[entry].children where keep(&operation) { kept.append(operation) }
-                    status.children[state].children[lrm].children[list].children[entry].children = kept
-                }
-            }
+    private func removeEntries(
+        of resource: String, from node: inout RecordedNode, where isGone: (RecordedOperation) -> Bool
+    ) {
+        node.editResources { history in
+            if FailureHistory.isSame(history.id ?? "", resource) { history.entries.removeAll(where: isGone) }
         }
     }
 }

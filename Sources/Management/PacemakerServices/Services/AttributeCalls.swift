@@ -1,5 +1,6 @@
 internal import APIMessages
 import Basics
+import CIBReading
 import ResourceManager
 import XMLTree
 
@@ -139,10 +140,10 @@ enum AttributeCalls {
     private static func pairs(_ response: ClientResponse) -> [String: [String: String]] {
         guard case .elements(let states) = response else { return [:] }
         var result: [String: [String: String]] = [:]
-        for state in states {
-            for pair in state.children("transient_attributes").flatMap(\.children).flatMap(\.children) {
-                guard let node = state["uname"] ?? state.id, let name = pair["name"] else { continue }
-                result[node, default: [:]][name] = pair["value"] ?? ""
+        for state in states.compactMap(RecordedNode.init) {
+            guard let node = state.name ?? state.id else { continue }
+            for attribute in state.listedAttributes {
+                result[node, default: [:]][attribute.name] = attribute.value ?? ""
             }
         }
         return result

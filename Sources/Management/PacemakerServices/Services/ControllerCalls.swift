@@ -1,6 +1,7 @@
 internal import APIMessages
 import Basics
 import CIB
+import CIBReading
 import ResourceManager
 import XMLTree
 
@@ -154,18 +155,15 @@ enum ControllerCalls {
         if case .refused(let failure) = response, failure.code != .notFound {
             code = failure.code == .forbidden ? "4" : "1"
         }
-        let entry = XMLElement(
-            "lrm_rsc_op",
-            [
+        let entry = RecordedOperation(
+            attributes: [
                 "id": "\(resource)_last_0", "operation_key": "\(resource)_\(operation)_0", "operation": operation,
                 "crm_feature_set": CIBDocument.featureSet, "on_node": node, "call-id": "0", "rc-code": code,
                 "op-status": code == "0" ? "0" : "4", "interval": "0",
             ])
-        let history = XMLElement(
-            "lrm_resources", children: [XMLElement("lrm_resource", ["id": resource], children: [entry])])
-        return agentReply(
-            call, system: "lrmd",
-            [XMLElement("node_state", ["uname": node], children: [XMLElement("lrm", children: [history])])])
+        var state = RecordedNode(id: nil, name: node)
+        state.setResources([RecordedResource(id: resource, agent: nil, entries: [entry])])
+        return agentReply(call, system: "lrmd", [state.element])
     }
 
     /// Wraps content in the envelope that Pacemaker uses for executor results.

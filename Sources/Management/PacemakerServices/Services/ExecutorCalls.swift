@@ -2,6 +2,7 @@ internal import APIMessages
 internal import AccessControl
 import Agents
 import Basics
+import CIBReading
 import ResourceManager
 import XMLTree
 
@@ -72,9 +73,9 @@ enum ExecutorCalls {
         instead: @escaping @Sendable (XMLElement) -> Step = { _ in refuse(.busy) }
     ) -> Step {
         let id = baseName(name)
-        guard id.isXMLName else { return .execute(command) }
+        guard id.isXMLName, let histories = StatusPath.history(of: id) else { return .execute(command) }
         // The implicit resources of a bundle appear only in the history.
-        let places = "/cib/configuration/resources//primitive[@id='\(id)'] | /cib/status//lrm_resource[@id='\(id)']"
+        let places = "/cib/configuration/resources//primitive[@id='\(id)'] | \(histories)"
         return .ask(.queryCIB(xpath: places)) { response in
             if case .elements(let found) = response, let element = found.first { return instead(element) }
             let code = ReplyCode(response)

@@ -129,11 +129,8 @@ enum FencingCalls {
                 let hosts = (device.namedHosts ?? []).map { "\($0)\n" }.joined()
                 return reply(call, .succeeded, [], ["st_output": hosts])
             }
-            let histories = (found.first?.child("status")?.children ?? []).compactMap { state in
-                state.child("lrm")?.child("lrm_resources")?.children.first { $0.id == id }
-            }
-            let works = histories.contains { history in
-                history.children.contains { $0["rc-code"] == "0" && $0["operation"] != "stop" }
+            let works = found.prefix(1).flatMap(RecordedNode.all(inCIB:)).contains { node in
+                node.resources.first { $0.id == id }?.operations.isStarted == true
             }
             return reply(call, works ? .succeeded : .failed("the device is not started or its monitor is failing"))
         }

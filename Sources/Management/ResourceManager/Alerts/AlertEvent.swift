@@ -1,6 +1,7 @@
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Executor
 import Fencing
 import XMLTree
@@ -23,20 +24,15 @@ extension AlertEvent {
     /// `nil` if the operation is not recurring or has no recorded result.
     init?(cancelled key: OperationKey, at place: OperationTarget, in cluster: ClusterView) {
         guard key.interval > .zero else { return nil }
-        let history = cluster.document.history(of: key.resource, on: place)
-        let entries =
-            history?.children.filter { $0["operation_key"] == key.description && $0["op-status"] != "-1" } ?? []
+        let entries = cluster.document.history(of: key.resource, on: place)?.entries ?? []
         // A failure has its own entry in addition to that of the last success.
-        func age(_ entry: XMLElement) -> (Int64, Int64, Int) {
-            func number(_ name: String) -> Int64 { entry[name].flatMap { Int64($0) } ?? 0 }
-            return (number("call-id"), number("last-rc-change"), entry.id == key.description ? 0 : 1)
+        guard let last = OperationHistory(entries.filter { $0.key == key.description && !$0.isPending }).last else {
+            return nil
         }
-        guard let last = entries.max(by: { age($0) < age($1) }) else { return nil }
-        let order = last["transition-key"] ?? ""
-        let code = last["rc-code"].flatMap { Int32($0) }.map { ResultCode(rawValue: $0) } ?? .ok
         let report = ActionReport(
-            node: place.member, remote: place.remote, transitionKey: order, key: key, status: .cancelled, code: code,
-            expectedCode: ResultCode(wantedBy: order) ?? .ok, exitReason: "", ignoresFailure: false,
+            node: place.member, remote: place.remote, transitionKey: last.transitionKey ?? "", key: key,
+            status: .cancelled, code: last.code,
+            expectedCode: last.expectedCode ?? .ok, exitReason: "", ignoresFailure: false,
             isCancellation: true)
         self = .operation(report, took: .zero, node: cluster.name(of: place))
     }

@@ -2,8 +2,8 @@ internal import APIMessages
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Executor
-import XMLTree
 
 /// Runs the alert agents that subscribe to an event.
 ///
@@ -145,12 +145,9 @@ struct Alerts: Sendable {
 
     private static func attributes(in document: CIBDocument) -> [String: [String: String]] {
         var values: [String: [String: String]] = [:]
-        for state in document.status.children("node_state") {
-            guard let id = state.id, let sets = state.child("transient_attributes") else { continue }
-            let pairs = sets.children.flatMap(\.children).compactMap { pair in
-                pair["name"].map { ($0, pair["value"] ?? "") }
-            }
-            values[id] = Dictionary(pairs) { $1 }
+        for node in document.recordedNodes {
+            guard let id = node.id, node.hasAttributes else { continue }
+            values[id] = Dictionary(node.attributes.map { ($0.name, $0.value ?? "") }) { $1 }
         }
         return values
     }

@@ -1,6 +1,6 @@
 import Basics
 import CIB
-import XMLTree
+import CIBReading
 
 /// The node that a value in `AttributeStore` belongs to.
 enum AttributeOwner: NodeStateOwner, Hashable, Sendable {
@@ -10,10 +10,10 @@ enum AttributeOwner: NodeStateOwner, Hashable, Sendable {
     case remote(String, generation: UInt64)
 
     /// Returns the current owner of the attributes in a `node_state`.
-    init?(state: XMLElement) {
+    init?(state: RecordedNode) {
         guard let id = state.id else { return nil }
-        if state["remote_node"] != "true", let number = UInt32(id) {
-            self = .member(NodeID(number))
+        if !state.isRemote, let node = state.nodeID {
+            self = .member(node)
         } else {
             self = .remote(id, generation: state.attributeGeneration)
         }

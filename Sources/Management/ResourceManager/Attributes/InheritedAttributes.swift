@@ -1,6 +1,7 @@
 import Agents
 import Basics
 import CIB
+import CIBReading
 import XMLTree
 
 /// This node's transient attributes as the journal keeps them, so that a daemon which restarts next to running resources
@@ -22,22 +23,22 @@ struct InheritedAttributes: Sendable, Equatable {
         }
     }
 
-    /// The sets of the node's `transient_attributes` element.
-    private var sets: [XMLElement] = []
+    /// The attributes that are in the CIB.
+    private var recorded = RecordedAttributes()
     /// The private and dampened attributes that have a value on this node.
     private(set) var stored: [AttributeStore.Entry] = []
 
     init() {}
 
     /// - Parameter state: This node's `node_state`.
-    init(of state: XMLElement, stored: [AttributeStore.Entry]) {
-        sets = Self.inheritable(in: state, after: .crash)
+    init(of state: RecordedNode, stored: [AttributeStore.Entry]) {
+        recorded = Self.inheritable(state.attributes, after: .crash)
         self.stored = stored.filter { $0.value?.text != nil && Ending.exit.passesOn($0.name) }
     }
 
     /// Reads what `element` has written. Anything malformed is ignored.
     init(_ element: XMLElement, after ending: Ending) {
-        sets = Self.inheritable(in: element, after: ending)
+        recorded = Self.inheritable(RecordedAttributes(in: element), after: ending)
         stored = element.children("stored").compactMap { entry in
             guard let name = entry["name"], let value = entry["value"] else { return nil }
             let policy = AttributeStore.DampeningPolicy(
@@ -56,47 +57,35 @@ struct InheritedAttributes: Sendable, Equatable {
                     "private": String($0.policy.isPrivate), "set": $0.policy.set,
                 ])
         }
-        return XMLElement("attributes", children: [XMLElement("transient_attributes", children: sets)] + entries)
+        return XMLElement("attributes", children: [recorded.element()] + entries)
     }
 
     /// Returns a `node_state` that has only these attributes.
-    func state(of node: NamedNode) -> XMLElement {
-        let attributes = XMLElement("transient_attributes", ["id": node.id.stateID], children: sets)
-        return XMLElement("node_state", ["id": node.id.stateID, "uname": node.name], children: [attributes])
-    }
-
-    /// Returns this daemon's `node_state` with the changes that others have made to that of its predecessor.
-    static func applying(changesIn former: XMLElement, to state: XMLElement, followsCrash: Bool) -> XMLElement {
-        let ending: Ending = followsCrash && former["in_ccm"] == "true" ? .crash : .exit
-        // The DC puts an absent node into maintenance mode only until it returns (`HoldingRules`).
-        var former = former
-        former.withChild("transient_attributes") { all in
-            for index in all.children.indices { all.children[index].removeChildren { $0["name"] == "maintenance" } }
-        }
-        let changed = inheritable(in: former, after: ending)
-        let names = Set(
-            (former.child("transient_attributes")?.children ?? []).flatMap(\.children).compactMap { $0["name"] })
-        var state = state
-        state.withChild("transient_attributes") { own in
-            for index in own.children.indices {
-                own.children[index].removeChildren { pair in
-                    let name = pair["name"] ?? ""
-                    // The members know the cluster's own attributes better: they may have cleaned up or fenced the node.
-                    return !Ending.exit.passesOn(name) || names.contains(name)
-                        || names.contains(ProvidedAttributes.deletionPrefix + name)
-                }
-            }
-            own.children += changed
-        }
+    func state(of node: NamedNode) -> RecordedNode {
+        var state = RecordedNode(id: node.id.stateID, name: node.name)
+        state.attributes = recorded
         return state
     }
 
-    private static func inheritable(in state: XMLElement, after ending: Ending) -> [XMLElement] {
-        (state.child("transient_attributes")?.children ?? []).map { set in
-            var set = set
-            set.removeChildren { !ending.passesOn($0["name"] ?? "") }
-            return set
+    /// Returns this daemon's `node_state` with the changes that others have made to that of its predecessor.
+    static func applying(changesIn former: RecordedNode, to state: RecordedNode, followsCrash: Bool) -> RecordedNode {
+        // The DC puts an absent node into maintenance mode only until it returns (`HoldingRules`).
+        var theirs = former.attributes
+        theirs.removeAll { $0.name == "maintenance" }
+        let names = Set(theirs.map(\.name))
+        var state = state
+        state.attributes.removeAll { attribute in
+            // The members know the cluster's own attributes better: they may have cleaned up or fenced the node.
+            !Ending.exit.passesOn(attribute.name) || names.contains(attribute.name)
+                || names.contains(ProvidedAttributes.deletionPrefix + attribute.name)
         }
+        state.attributes.sets += inheritable(theirs, after: followsCrash && former.isMember ? .crash : .exit).sets
+        return state
     }
 
+    private static func inheritable(_ attributes: RecordedAttributes, after ending: Ending) -> RecordedAttributes {
+        var attributes = attributes
+        attributes.removeAll { !ending.passesOn($0.name) }
+        return attributes
+    }
 }

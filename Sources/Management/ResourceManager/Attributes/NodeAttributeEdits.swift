@@ -30,8 +30,8 @@ struct NodeAttributeEdits {
     func noteOfDeletion(
         _ change: NodeAttributeChange, node: some NodeStateOwner
     ) throws(ClientFailure) -> [CIBOperation] {
-        guard change.isRemoval, let state = document.nodeState(of: node), state["join"] != "member",
-            state["expected"] == "member" || !resourcesThatMayBeActive(in: state).isEmpty
+        guard change.isRemoval, let state = document.nodeState(of: node), state.join != .member,
+            state.expected == .member || !state.resourcesThatMayBeActive.isEmpty
         else { return [] }
         let note = NodeAttributeChange(
             node: change.node, name: ProvidedAttributes.deletionPrefix + change.name, value: "true", lifetime: .reboot)
@@ -40,7 +40,7 @@ struct NodeAttributeEdits {
 
     func check(_ change: NodeAttributeChange, node: some NodeStateOwner) throws(ClientFailure) {
         guard !change.name.isEmpty else { throw ClientFailure(.invalid, "the name of a node attribute is empty") }
-        if let set = change.set, set.isEmpty || TransientAttributes.identifier(set) != set {
+        if let set = change.set, set.isEmpty || RecordedAttribute.identifier(set) != set {
             throw ClientFailure(.invalid, "\"\(set)\" is not a valid ID for an attribute set")
         }
         guard change.lifetime == .forever || document.nodeState(of: node) != nil else {
@@ -50,11 +50,8 @@ struct NodeAttributeEdits {
         }
         guard change.lifetime == .reboot, change.value != nil else { return }
         var bytes = RequestLimits.size(ofAttribute: change.name, change.value)
-        for set in document.nodeState(of: node)?.child("transient_attributes")?.children ?? [] {
-            for pair in set.children {
-                guard let name = pair["name"], name != change.name else { continue }
-                bytes += RequestLimits.size(ofAttribute: name, pair["value"])
-            }
+        for other in document.attributes(of: node) where other.name != change.name {
+            bytes += RequestLimits.size(ofAttribute: other.name, other.value)
         }
         try RequestLimits.check(
             "the transient attributes of \(change.node)", bytes: bytes, limit: RequestLimits.attributes)
@@ -68,30 +65,16 @@ struct NodeAttributeEdits {
         _ name: String, _ value: String?, of node: some NodeStateOwner, inSet wanted: String?,
         isUtilization: Bool = false
     ) -> [CIBOperation] {
-        let kind = isUtilization ? "utilization" : "instance_attributes"
-        let sets = document.nodeState(of: node)?.child("transient_attributes")?.children(kind) ?? []
-        let present = sets.lazy.compactMap { set in
-            set.children.first { $0["name"] == name }.map { (set: set.id, pair: $0.id) }
-        }.first
+        let present = document.attributes(of: node).first { $0.name == name && $0.isUtilization == isUtilization }
         let id = node.stateID
-        let usual = isUtilization ? "status-\(id)-utilization" : nil
-        guard let set = present?.set ?? wanted ?? usual, set != "status-\(id)" else {
+        let defaultSet = RecordedAttribute.defaultSet(ofNode: id)
+        let usual = isUtilization ? defaultSet + "-utilization" : nil
+        guard let set = present?.set ?? wanted ?? usual, set != defaultSet else {
             return [.transientAttribute(name, value, ofNode: id)]
         }
-        let pairID = present?.pair ?? "\(set)-\(TransientAttributes.identifier(name))"
-        let pair = XMLElement("nvpair", ["id": pairID, "name": name, "value": value])
-        guard value != nil else {
-            // IDs need not be unique here, so the path starts at this node, and prefers the name.
-            let test = xpathLiteral(name).map { "@name=" + $0 } ?? xpathLiteral(pairID).map { "@id=" + $0 }
-            guard let test, let node = xpathLiteral(id), let set = xpathLiteral(set) else { return [] }
-            let path = "/cib/status/node_state[@id=\(node)]/transient_attributes/\(kind)[@id=\(set)]"
-            return [.deleteMatching(xpath: "\(path)/nvpair[\(test)]")]
-        }
-        let attributes = XMLElement(kind, ["id": set], children: [pair])
-        let state = XMLElement(
-            "node_state", ["id": id],
-            children: [XMLElement("transient_attributes", ["id": id], children: [attributes])])
-        return [.modify(state, in: .section(.status), allowsCreation: true)]
+        let attribute = RecordedAttribute(name, value, inSet: set, id: present?.id, isUtilization: isUtilization)
+        if value != nil { return [.set(attribute, ofNode: id)] }
+        return CIBOperation.deleting(StatusPath.attribute(attribute, ofNode: id))
     }
 
     /// Returns the CIB operation that sets a permanent attribute of the node with this ID, or deletes it if the change
@@ -99,7 +82,7 @@ struct NodeAttributeEdits {
     func permanent(_ change: NodeAttributeChange, id: String) -> CIBOperation {
         let set = attributeSet(of: id)
         let existing = set?.children.first { $0["name"] == change.name }
-        let pairID = existing?.id ?? "nodes-\(id)-\(TransientAttributes.identifier(change.name))"
+        let pairID = existing?.id ?? "nodes-\(id)-\(RecordedAttribute.identifier(change.name))"
         guard let value = change.value else {
             return .delete(XMLElement("nvpair", ["id": pairID]), in: .section(.nodes))
         }

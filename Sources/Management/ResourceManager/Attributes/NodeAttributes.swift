@@ -1,6 +1,7 @@
 internal import APIMessages
 import Basics
 import CIB
+import CIBReading
 import XMLTree
 
 /// Manages the transient node attributes that are not in the CIB, or not yet: private and dampened attributes, deleted
@@ -12,8 +13,8 @@ struct NodeAttributes: Sendable {
     /// members have the same CIB.
     private var deferred: [(order: AttributeUpdate, sender: GroupMember)] = []
 
-    /// What the journal has, and the `transient_attributes` element that it was last compared with.
-    private var inheritance = (attributes: InheritedAttributes(), source: XMLElement?.none)
+    /// What the journal has, and the attributes in the CIB that it was last compared with.
+    private var inheritance = (attributes: InheritedAttributes(), source: RecordedAttributes?.none)
 
     // MARK: - The journal
 
@@ -26,8 +27,9 @@ struct NodeAttributes: Sendable {
     /// Returns what the next daemon must inherit, unless the journal has that already.
     ///
     /// - Parameter state: The `node_state` of this node, which is `node`.
-    mutating func inheritanceIfChanged(_ state: XMLElement, of node: NodeID) -> InheritedAttributes? {
-        let (source, stored) = (state.child("transient_attributes"), store.entries(of: node))
+    mutating func inheritanceIfChanged(_ state: RecordedNode, of node: NodeID) -> InheritedAttributes? {
+        let source = state.hasAttributes ? state.attributes : nil
+        let stored = store.entries(of: node)
         if source == inheritance.source, stored.isEmpty, inheritance.attributes.stored.isEmpty { return nil }
         let (former, present) = (inheritance.attributes, InheritedAttributes(of: state, stored: stored))
         inheritance = (present, source)
@@ -78,11 +80,7 @@ struct NodeAttributes: Sendable {
     }
 
     private static func isInCIB(_ name: String, _ document: CIBDocument) -> Bool {
-        document.status.children("node_state").contains { state in
-            state.children("transient_attributes").contains { sets in
-                sets.children.contains { set in set.children.contains { $0["name"] == name } }
-            }
-        }
+        document.recordedNodes.contains { $0.listedAttributes.contains(named: name) }
     }
 
     mutating func add(_ note: AttributeNotes.Note) { notes.remember(note) }
@@ -147,37 +145,30 @@ struct NodeAttributes: Sendable {
     /// Returns all transient attributes as `node_state` elements, including the private, dampened and deleted ones and
     /// those of unknown nodes.
     func elements(in document: CIBDocument) -> [XMLElement] {
-        let known = document.status.children("node_state")
+        let known = document.recordedNodes
         let unknown = Set(notes.all.map(\.node)).subtracting(known.compactMap(\.id)).sorted()
-        return known.map { attributes(in: $0) }
+        return known.map { listing(of: $0).element }
             + unknown.map { name in
-                let attributes = notes.of(name).map { TransientAttributes.element($0.name, $0.value, ofNode: name) }
-                return XMLElement("node_state", ["uname": name], children: attributes)
+                var listing = RecordedNode(id: nil, name: name)
+                for note in notes.of(name) { listing.list(note.name, note.value, ofNode: name) }
+                return listing.element
             }
     }
 
-    private func attributes(in state: XMLElement) -> XMLElement {
-        var result = XMLElement("node_state", ["id": state.id, "uname": state["uname"]])
-        result.children = state.children("transient_attributes")
-        let present = Set(result.children.flatMap(\.children).flatMap(\.children).compactMap { $0["name"] })
+    private func listing(of state: RecordedNode) -> RecordedNode {
+        var listing = state.attributeListing
+        let present = Set(listing.listedAttributes.map(\.name))
         for note in notes.of(state.id ?? "") where note.value == nil && !present.contains(note.name) {
-            result.children.append(TransientAttributes.element(note.name, nil, ofNode: state.id ?? ""))
+            listing.list(note.name, nil, ofNode: state.id ?? "")
         }
-        guard let node = AttributeOwner(state: state) else { return result }
-        for (name, value) in store.values(of: node) {
-            // Utilization attributes are never in the store, but may have the name of an attribute that was.
-            let sets = result.children.flatMap(\.children).filter { $0.name == "utilization" }
-            let isUtilization = sets.contains { $0.children.contains { $0["name"] == name } }
-            if isUtilization, value == .removed { continue }
-            for place in result.children.indices {
-                for set in result.children[place].children.indices
-                where result.children[place].children[set].name != "utilization" {
-                    result.children[place].children[set].children.removeAll { $0["name"] == name }
-                }
-            }
-            result.children.append(TransientAttributes.element(name, value.text, ofNode: node.stateID))
-        }
-        return result
+        guard let node = AttributeOwner(state: state) else { return listing }
+        // Utilization attributes are never in the store, but may have the name of an attribute that was.
+        let utilization = Set(listing.listedAttributes.filter(\.isUtilization).map(\.name))
+        let stored = store.values(of: node).filter { name, value in value != .removed || !utilization.contains(name) }
+        let replaced = Set(stored.map { name, _ in name })
+        listing.removeListedAttributes { !$0.isUtilization && replaced.contains($0.name) }
+        for (name, value) in stored { listing.list(name, value.text, ofNode: node.stateID) }
+        return listing
     }
 }
 

@@ -2,6 +2,7 @@ internal import APIMessages
 internal import AccessControl
 import Basics
 import CIB
+import CIBReading
 import XMLTree
 
 /// Applies the `AccessPolicy` to one client's request, without changing anything.
@@ -118,9 +119,7 @@ struct ClientAccess {
     private func dryRunRemoval(_ change: NodeAttributeChange) throws(ClientFailure) {
         guard let owner = cluster.stateOwner(named: change.node), let state = cluster.document.nodeState(of: owner)
         else { return }
-        var isPresent = false
-        state.child("transient_attributes")?.forEachDescendant { if $0["name"] == change.name { isPresent = true } }
-        if !isPresent { try dryRun(change) }
+        if !state.attributes.contains(named: change.name) { try dryRun(change) }
     }
 
     /// Applies a change to a copy of the local CIB and returns the copy. Throws if the change would be rejected. Call

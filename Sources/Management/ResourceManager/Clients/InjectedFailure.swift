@@ -21,9 +21,9 @@ enum InjectedFailure {
             throw ClientFailure(.notFound, "node \"\(name)\" is not a member of the cluster")
         }
         guard let history = cluster.document.history(of: resource, on: place),
-            let agent = AgentReference(of: history)
+            let agent = history.agent
         else { throw ClientFailure(.notFound, "resource \"\(resource)\" has no operation history on \(name)") }
-        let lastCall = history.children.compactMap { $0["call-id"].flatMap { Int32($0) } }.max() ?? 0
+        let lastCall = history.lastCall
         let request = OperationRequest(
             resource: resource, agent: agent, operation: operation, attributes: [],
             transitionKey: "\(lastCall):-1:0:00000000-0000-0000-0000-000000000000")

@@ -155,16 +155,15 @@ struct ClusterFencing: Sendable {
     mutating func completeHoldings(in cluster: ClusterView) {
         fencer.holdings.forgetNodes { cluster.stateOwner(named: $0) != nil }
         fencer.holdings.resourcesConfigured(cluster.isConfigured)
-        for state in cluster.document.status.children where state.name == "node_state" && state["remote_node"] != "true"
-        {
-            guard let node = state.id.flatMap({ UInt32($0) }).map({ NodeID($0) }), !cluster.isMember(node),
+        for state in cluster.document.recordedNodes where !state.isRemote {
+            guard let node = state.nodeID, !cluster.isMember(node),
                 case let name = cluster.name(of: node), fencer.holdings[name]?.state ?? .unknown == .unknown
             else { continue }
-            if state["expected"] == "down" {
+            if state.expected == .down {
                 let noted = fencer.holdings[name]?.leftRunning ?? []
-                let active = resourcesThatMayBeActive(in: state)
+                let active = state.resourcesThatMayBeActive
                 fencer.holdings.stopped(name, leftRunning: active.isEmpty ? noted : active)
-            } else if state["expected"] == "member" {
+            } else if state.expected == .member {
                 fencer.holdings.leftUncleanly(name)
             }
         }
@@ -238,13 +237,9 @@ struct ClusterFencing: Sendable {
     /// Returns, for each fence device, the nodes on which the operation history shows it as started, lost ones included.
     private static func startedDevices(in document: CIBDocument) -> [String: [String]] {
         var result: [String: [String]] = [:]
-        for state in document.status.children("node_state") {
-            for resource in state.child("lrm")?.child("lrm_resources")?.children ?? []
-            where resource["class"] == "stonith" {
-                guard let id = resource.id, let name = state["uname"],
-                    let last = resource.children.first(where: { $0.id == "\(id)_last_0" }),
-                    last["rc-code"] == "0", last["operation"] != "stop"
-                else { continue }
+        for state in document.recordedNodes {
+            for resource in state.resources where resource.isFenceDevice {
+                guard let id = resource.id, let name = state.name, resource.operations.isStarted else { continue }
                 result[id, default: []].append(name)
             }
         }

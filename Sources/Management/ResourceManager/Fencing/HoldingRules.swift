@@ -2,6 +2,7 @@ internal import APIMessages
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Fencing
 import XMLTree
 
@@ -148,7 +149,7 @@ struct HoldingRules {
             snapshot.withChild("status") { status in
                 let history = status.children.first { $0.name == "node_state" && $0.id == id }?.children("lrm") ?? []
                 status.children.removeAll { $0.name == "node_state" && $0.id == id }
-                var state = NodeStates.lostElement(node)
+                var state = NodeStates.lostState(node).element
                 state.children = history
                 status.children.append(state)
             }
@@ -165,12 +166,11 @@ struct HoldingRules {
         guard let record = holdings[node.name] else { return false }
         let document = cluster.document
         if record.state == .lost {
-            return document.nodeState(of: node.id)?["expected"] != "member" || document.nodeEntry(of: node.id) == nil
+            return document.nodeState(of: node.id)?.expected != .member || document.nodeEntry(of: node.id) == nil
                 || document.transientAttribute("shutdown", of: node.id) != nil
         }
         guard !record.leftRunning.isEmpty else { return false }
-        let shown = Set(
-            document.histories(of: node.id)?.children.filter { !$0.children.isEmpty }.compactMap(\.id) ?? [])
+        let shown = Set(document.histories(of: node.id).filter(\.hasEntries).compactMap(\.id))
         return !shown.isSuperset(of: record.leftRunning)
     }
 }

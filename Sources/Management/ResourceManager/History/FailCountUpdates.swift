@@ -1,8 +1,8 @@
 internal import Agents
 import Basics
 import CIB
+import CIBReading
 import Executor
-import XMLTree
 
 /// Counts failed operations in the transient node attributes `fail-count-RESOURCE#OPERATION_INTERVAL` and
 /// `last-failure-…`.
@@ -73,12 +73,8 @@ enum FailCountUpdates {
     }
 
     /// The names of a node's attributes that count failures of a resource, in document order.
-    static func attributeNames(of resource: String, on state: XMLElement) -> [String] {
-        var names: [String] = []
-        for set in state.child("transient_attributes")?.children ?? [] {
-            for name in set.children.compactMap({ $0["name"] }) where concerns(name, resource) { names.append(name) }
-        }
-        return names
+    static func attributeNames(of resource: String, on state: RecordedNode) -> [String] {
+        state.attributes.map(\.name).filter { concerns($0, resource) }
     }
 
     /// Returns whether an attribute name is a `fail-count` or `last-failure` attribute of the resource. Both the

@@ -30,7 +30,7 @@ struct ResourceCleanup {
     /// - Throws: `.notFound` if the resource is in neither the configuration nor the history, or the node has no
     ///   `node_state`.
     func places(resource: String?, node: String?) throws(ClientFailure) -> [Place] {
-        let states = document.status.children("node_state").filter { node == nil || $0["uname"] == node }
+        let states = document.recordedNodes.filter { node == nil || $0.name == node }
         if let node, states.isEmpty { throw ClientFailure(.notFound, "the CIB has no state for node \"\(node)\"") }
         let wanted = try resource.map { (resource) throws(ClientFailure) in try members(of: resource) }
         var (places, configured) = ([Place](), Set<String>())
@@ -40,12 +40,13 @@ struct ResourceCleanup {
         func isDeleted(_ name: String) -> Bool { !configured.contains(baseName(name)) && !isPartOfBundle(name) }
         for state in states {
             guard let id = state.id else { continue }
-            let active = resource == nil && !onlyFailed ? Set(resourcesThatMayBeActive(in: state)) : []
-            for name in resources(of: state) where wanted?.contains(name) ?? true {
+            let active = resource == nil && !onlyFailed ? Set(state.resourcesThatMayBeActive) : []
+            for history in state.resources {
+                guard let name = history.id, wanted?.contains(name) ?? true else { continue }
                 // No probe would find a deleted resource again, so its history is cleared only by name.
-                if active.contains(name), isDeleted(name), !hasFailed(name, on: state) { continue }
-                if onlyFailed && !hasFailed(name, on: state) { continue }
-                if node == nil, isShutdownLocked(name, on: state) { continue }
+                if active.contains(name), isDeleted(name), !hasFailed(history, on: state) { continue }
+                if onlyFailed && !hasFailed(history, on: state) { continue }
+                if node == nil, !state.isOnline, history.isShutdownLocked { continue }
                 places.append(Place(resource: name, node: NodeStateID(id)))
             }
         }
@@ -56,13 +57,13 @@ struct ResourceCleanup {
     func changes(for place: Place) -> [CIBOperation] {
         let failCounts = Self.clearFailCounts(of: place.resource, node: place.node, in: document)
         // A fail count without a recorded failure was set by hand, so no new probe is needed.
-        if onlyFailed, let state = document.nodeState(of: place.node), !hasFailureRecord(place.resource, on: state) {
-            return failCounts
-        }
+        let history = document.history(of: place.resource, on: place.node)
+        if onlyFailed, history?.entries.contains(where: \.isFailure) != true { return failCounts }
         if Self.isReplacedByItsNode(place, in: document), !isConfigured(place.resource) { return failCounts }
         // Without probes, deleting the record of a running resource would make the cluster start it a second time.
-        if !willReprobe, let state = document.nodeState(of: place.node), isAssumedRunning(place.resource, on: state) {
-            return HistoryChanges.forgetFailures(of: place.resource, node: place.node, in: state) + failCounts
+        if !willReprobe, history?.operations.isValidWithoutFailures == true {
+            return HistoryChanges.deleteEntries(of: place.resource, node: place.node, in: document, where: \.isFailure)
+                + failCounts
         }
         return HistoryChanges.forget(resource: place.resource, node: place.node) + failCounts
     }
@@ -70,8 +71,8 @@ struct ResourceCleanup {
     /// Returns whether a node holds a resource, but its agent refuses to work. If the resource has been deleted, that node
     /// replaces its history in one change after a cleanup. Without any history, what it needs would be stopped under it.
     private static func isReplacedByItsNode(_ place: Place, in document: CIBDocument) -> Bool {
-        document.history(of: place.resource, on: place.node).flatMap { unrecoveredFailure(in: sortedHistory(of: $0)) }
-            .map { $0.hold?.isHeld == true && OperationEvaluation(recorded: $0).isRefusal } ?? false
+        let failure = document.history(of: place.resource, on: place.node)?.operations.unrecoveredFailure
+        return failure?.hold?.isHeld == true && failure?.evaluation.isRefusal == true
     }
 
     /// Returns how a node replaces the history of a deleted resource after a cleanup, if it has to.
@@ -101,7 +102,7 @@ struct ResourceCleanup {
     ) -> [CIBOperation] {
         guard let state = document.nodeState(of: node) else { return [] }
         return FailCountUpdates.attributeNames(of: resource, on: state).map { NodeStates.removeAttribute($0, of: node) }
-            + HistoryChanges.deleteLastFailure(of: resource, node: node, in: state)
+            + HistoryChanges.deleteEntries(of: resource, node: node, in: document, where: \.isLastFailure)
     }
 
     /// Returns the CIB operations that clear a resource's fail counts on a node. This covers every name under which the
@@ -109,63 +110,31 @@ struct ResourceCleanup {
     static func clearFailCounts(
         ofInstancesOf resource: TransitionGraph.ResourceReference, node: NodeStateID, in document: CIBDocument
     ) -> [CIBOperation] {
-        let recorded = document.histories(of: node)?.children.compactMap(\.id) ?? []
+        let recorded = document.histories(of: node).ids
         let names = Set([resource.id] + recorded.filter { resource.isRecorded(as: $0[...]) }).sorted()
         return names.flatMap { clearFailCounts(of: $0, node: node, in: document) }
     }
 
-    private func resources(of state: XMLElement) -> [String] {
-        state.child("lrm")?.child("lrm_resources")?.children.compactMap(\.id) ?? []
-    }
-
     /// Returns the primitives that a name refers to: the resource itself, or all members of a group, clone or bundle.
-    private func members(of resource: String) throws(ClientFailure) -> [String] {
+    private func members(of resource: String) throws(ClientFailure) -> Set<String> {
         let name = baseName(resource)
-        var names: [String] = []
+        var names: Set<String> = []
         if let element = document.section(.resources)?.firstDescendant(id: name) {
-            element.forEachDescendant { if $0.name == "primitive", let id = $0.id { names.append(id) } }
+            element.forEachDescendant { if $0.name == "primitive", let id = $0.id { names.insert(id) } }
         }
+        let recorded = document.recordedNodes.flatMap(\.resources.ids)
         if names.isEmpty {
-            let isRecorded = document.status.children("node_state").contains {
-                resources(of: $0).contains { $0 == resource || $0 == name }
-            }
-            guard isRecorded else { throw ClientFailure(.notFound, "there is no resource \"\(resource)\"") }
             names = [resource, name]
+            guard recorded.contains(where: names.contains) else {
+                throw ClientFailure(.notFound, "there is no resource \"\(resource)\"")
+            }
         }
         // Each instance of a globally unique clone has its own history.
-        let recorded = document.status.children("node_state").flatMap { resources(of: $0) }
-        return names + recorded.filter { entry in names.contains { entry.hasPrefix($0 + ":") } }
+        return names.union(recorded.filter { names.contains(baseName($0)) })
     }
 
-    private func isShutdownLocked(_ resource: String, on state: XMLElement) -> Bool {
-        guard state["crmd"] != "online" else { return false }
-        let entry = state.child("lrm")?.child("lrm_resources")?.children.first { $0.id == resource }
-        return entry?["shutdown-lock"] ?? "0" != "0"
-    }
-
-    private func hasFailed(_ resource: String, on state: XMLElement) -> Bool {
-        !FailCountUpdates.attributeNames(of: resource, on: state).isEmpty || hasFailureRecord(resource, on: state)
-    }
-
-    private func hasFailureRecord(_ resource: String, on state: XMLElement) -> Bool {
-        HistoryChanges.entries(of: resource, in: state).contains { OperationEvaluation(recorded: $0).isFailure }
-    }
-
-    /// Returns whether the cluster would treat the resource as running on a node, based on its operation history. Two
-    /// conditions must hold:
-    ///
-    /// - A non-recurring operation has succeeded.
-    /// - No later operation has failed with "not running". Such a failure can stay in the history with `on-fail=block`.
-    private func isAssumedRunning(_ resource: String, on state: XMLElement) -> Bool {
-        let entries = HistoryChanges.entries(of: resource, in: state)
-        func lastCall(_ isMeant: (XMLElement) -> Bool) -> Int32? {
-            entries.filter(isMeant).compactMap { $0["call-id"].flatMap { Int32($0) } }.max()
-        }
-        guard let lastSuccess = lastCall({ $0["interval"] == "0" && !OperationEvaluation(recorded: $0).isFailure })
-        else {
-            return false
-        }
-        let missing = lastCall { $0["rc-code"] == "7" && OperationEvaluation(recorded: $0).isFailure }
-        return missing.map { $0 < lastSuccess } ?? true
+    private func hasFailed(_ history: RecordedResource, on state: RecordedNode) -> Bool {
+        history.entries.contains(where: \.isFailure)
+            || !FailCountUpdates.attributeNames(of: history.id ?? "", on: state).isEmpty
     }
 }

@@ -3,7 +3,6 @@ import Basics
 import CIB
 import CIBReading
 import Executor
-import XMLTree
 
 /// What a member writes to the CIB when it joins, for itself or for a remote node that it is connected to.
 ///
@@ -19,9 +18,9 @@ struct JoinReport {
     private let node: NodeStateID
     private let cluster: ClusterView
     /// The node's state in the winning CIB, in this node's previous CIB, and before the two diverged.
-    private let present: XMLElement?
-    private let own: XMLElement?
-    private let common: XMLElement?
+    private let present: RecordedNode?
+    private let own: RecordedNode?
+    private let common: RecordedNode?
 
     init(of node: some NodeStateOwner, _ memory: JoinMemory, in cluster: ClusterView) {
         self.node = NodeStateID(node.stateID)
@@ -37,23 +36,21 @@ struct JoinReport {
     /// The resources whose failures the other side has cleaned up while this node was away, sorted.
     var cleanedResources: [String] {
         // A CIB that has never had this node's history has not cleaned it up.
-        guard present?.child("lrm") != nil else { return [] }
+        guard present?.hasHistory == true else { return [] }
         let (remaining, latest) = (Self.failures(in: present), Self.failures(in: own))
         return Self.failures(in: common).filter { remaining[$0.key] == nil && latest[$0.key] == $0.value }.keys.sorted()
     }
 
-    private static func failures(in state: XMLElement?) -> [String: XMLElement] {
-        histories(in: state).compactMapValues { $0.children.first(where: \.isLastFailure) }
-            .filter { OperationEvaluation(recorded: $0.value).isFailure }
+    private static func failures(in state: RecordedNode?) -> [String: RecordedOperation] {
+        histories(in: state).compactMapValues(\.lastFailure).filter(\.value.isFailure)
     }
 
-    private static func histories(in state: XMLElement?) -> [String: XMLElement] {
-        let list = state?.child("lrm")?.child("lrm_resources")?.children ?? []
-        return Dictionary(list.map { ($0.id ?? "", $0) }) { first, _ in first }
+    private static func histories(in state: RecordedNode?) -> [String: RecordedResource] {
+        Dictionary(state?.resources.map { ($0.id ?? "", $0) } ?? []) { first, _ in first }
     }
 
-    /// Returns the `lrm_resource` elements of the resources in an inventory.
-    func history(from inventory: Inventory) -> [XMLElement] {
+    /// Returns the histories of the resources in an inventory.
+    func history(from inventory: Inventory) -> [RecordedResource] {
         let recorded = Self.histories(in: own ?? present)
         return inventory.history { recorded[$0] }
     }
@@ -89,13 +86,11 @@ struct JoinReport {
         } + notes.map(\.text).sorted().map { NodeStates.removeAttribute($0, of: node) }
     }
 
-    private static func attributes(in state: XMLElement?) -> [Name: (value: String, set: String?)] {
+    private static func attributes(in state: RecordedNode?) -> [Name: (value: String, set: String?)] {
         var attributes: [Name: (value: String, set: String?)] = [:]
-        for set in state?.child("transient_attributes")?.children ?? [] {
-            for pair in set.children {
-                guard let name = pair["name"], let value = pair["value"] else { continue }
-                attributes[Name(text: name, isUtilization: set.name == "utilization")] = (value, set.id)
-            }
+        for each in state?.attributes ?? RecordedAttributes() {
+            guard let value = each.value else { continue }
+            attributes[Name(text: each.name, isUtilization: each.isUtilization)] = (value, each.set)
         }
         return attributes
     }
@@ -107,9 +102,9 @@ struct JoinReport {
     var isSuperseded: Bool {
         guard let present else { return false }
         // A flag that was set before the two sides separated says nothing about the other side.
-        let isFenced = present["node_fenced"] == "1" && common?["node_fenced"] != "1"
-        let host = RemoteNodeState.host(in: present)
-        let hasNewHost = host != cluster.settings.node && host != common.flatMap(RemoteNodeState.host)
+        let isFenced = present.isFencedRemote && common?.isFencedRemote != true
+        let host = present.connectionHost
+        let hasNewHost = host != cluster.settings.node && host != common?.connectionHost
         return isFenced || hasNewHost || present.attributeGeneration > own?.attributeGeneration ?? .max
             || RemoteNodeState(node.stateID, in: cluster).hasOtherHost
     }

@@ -1,8 +1,8 @@
 internal import APIMessages
 internal import Basics
 import CIB
+import CIBReading
 import Replication
-import XMLTree
 
 /// The only way in which a member's state gets into the CIB after a boot, a crash, a pause or a partition.
 ///
@@ -30,9 +30,6 @@ struct Joining: Sendable {
     private var isReporting = false
     private var hasInherited = false
     private var memory = JoinMemory()
-
-    /// The attribute of a `node_state` that says which run of the daemon it describes. Pacemaker does not have it.
-    static let incarnationAttribute = "incarnation"
 
     // MARK: - Every member
 
@@ -63,7 +60,7 @@ struct Joining: Sendable {
         // The invitation will replace the state of an earlier daemon, with all that has been set there since.
         let unknown =
             haveAllCrashed || memory.inherited == nil
-            ? nil : XMLElement("node_state", ["id": cluster.settings.node.stateID])
+            ? nil : RecordedNode(id: cluster.settings.node.stateID)
         guard hasInherited, let former = cluster.document.nodeState(of: cluster.settings.node) ?? unknown,
             !Self.describes(.init(node: cluster.settings.node, incarnation: cluster.incarnation), cluster.document)
         else { return }
@@ -74,17 +71,16 @@ struct Joining: Sendable {
     /// such a daemon themselves, unless they have all restarted, and have never met it.
     mutating func takeUnnoticedFencing(in cluster: ClusterView) -> Bool {
         let node = cluster.settings.node
-        guard owesReport, memory.inherited == nil, NodeStates.isFenced(cluster.document.nodeState(of: node)) else {
+        guard owesReport, memory.inherited == nil, cluster.document.nodeState(of: node)?.origin == .fenced else {
             return false
         }
-        let before = memory.own[node.stateID]?.child("transient_attributes")?.children.flatMap(\.children) ?? []
-        guard before.contains(where: { $0["name"] == "#node-unfenced" }) else { return false }
+        guard memory.own[node.stateID]?.attributes.contains(named: "#node-unfenced") == true else { return false }
         memory.forget(.init(node: cluster.settings.nodeName, name: "#node-unfenced", value: nil, lifetime: .reboot))
         return true
     }
 
     /// Takes the transient attributes of an earlier daemon, as a `node_state`, for this node's first report.
-    mutating func inherit(_ state: XMLElement) { (memory.inherited, hasInherited) = (state, true) }
+    mutating func inherit(_ state: RecordedNode) { (memory.inherited, hasInherited) = (state, true) }
 
     /// Notes an announcement of the DC, which makes none before step 1.
     mutating func controllerIsActive(in cluster: ClusterView) {
@@ -123,7 +119,7 @@ struct Joining: Sendable {
         guard !hasInvited else { return [] }
         hasInvited = true
         let invited = cluster.members.filter { member in
-            cluster.document.nodeState(of: member.node)?["join"] != "member"
+            cluster.document.nodeState(of: member.node)?.join != .member
                 || !recorded.contains { $0.node == member.node }
         }
         isAwaitingReports = !invited.isEmpty
@@ -161,11 +157,11 @@ struct Joining: Sendable {
     }
 
     private static func isPending(_ node: NodeID, in cluster: ClusterView) -> Bool {
-        cluster.document.nodeState(of: node)?["join"] == "pending"
+        cluster.document.nodeState(of: node)?.join == .pending
     }
 
     private static func describes(_ member: DCElection.Member, _ document: CIBDocument) -> Bool {
-        document.nodeState(of: member.node)?[incarnationAttribute] == String(member.incarnation)
+        document.nodeState(of: member.node)?.incarnation == member.incarnation
     }
 }
 
@@ -173,12 +169,12 @@ struct Joining: Sendable {
 /// the winning CIB, to find out which side has changed what.
 struct JoinMemory: Sendable {
     /// Those from before the current membership change, by ID.
-    private(set) var own: [String: XMLElement] = [:]
+    private(set) var own: [String: RecordedNode] = [:]
     /// Those from the time when this node lost contact with the side whose CIB has won.
-    private(set) var common: [String: XMLElement] = [:]
+    private(set) var common: [String: RecordedNode] = [:]
     /// The attributes of an earlier daemon, which stand in for this node's state until its first report.
-    fileprivate var inherited: XMLElement?
-    private var separations: [NodeID: [String: XMLElement]] = [:]
+    fileprivate var inherited: RecordedNode?
+    private var separations: [NodeID: [String: RecordedNode]] = [:]
 
     fileprivate mutating func save(_ ids: [String], from document: CIBDocument) {
         (own, common) = ([:], [:])
@@ -186,7 +182,7 @@ struct JoinMemory: Sendable {
     }
 
     /// Takes over what others have set or deleted in the `node_state` of this node's earlier daemon.
-    fileprivate mutating func applyChanges(in former: XMLElement, followsCrash: Bool) {
+    fileprivate mutating func applyChanges(in former: RecordedNode, followsCrash: Bool) {
         guard let id = former.id, let state = own[id] else { return }
         own[id] = InheritedAttributes.applying(changesIn: former, to: state, followsCrash: followsCrash)
         if inherited != nil { inherited = own[id] }
@@ -194,12 +190,10 @@ struct JoinMemory: Sendable {
 
     /// Drops an attribute that a local client has set or deleted since, so that a report does not change it.
     mutating func forget(_ change: NodeAttributeChange) {
-        func remove(from state: XMLElement) -> XMLElement {
-            guard state["uname"] == change.node, change.lifetime == .reboot else { return state }
+        func remove(from state: RecordedNode) -> RecordedNode {
+            guard state.name == change.node, change.lifetime == .reboot else { return state }
             var state = state
-            state.withChild("transient_attributes") { sets in
-                for index in sets.children.indices { sets.children[index].removeChildren { $0["name"] == change.name } }
-            }
+            state.attributes.removeAll { $0.name == change.name }
             return state
         }
         (own, common, inherited) = (own.mapValues(remove), common.mapValues(remove), inherited.map(remove))

@@ -1,9 +1,9 @@
 internal import APIMessages
 import Basics
 import CIB
+import CIBReading
 import Fencing
 import Replication
-import XMLTree
 
 /// Tracks which nodes join and leave the cluster. On the DC, it also records the departures in the CIB; `Joining`
 /// records the arrivals.
@@ -158,7 +158,7 @@ struct ClusterMembership: Sendable {
             if hello(of: node.id)?.crashReport != nil { continue }
             let isClean =
                 cluster.holdings[node.name]?.proof != nil
-                || cluster.document.nodeState(of: node.id)?["expected"] == "down"
+                || cluster.document.nodeState(of: node.id)?.expected == .down
             effects += [
                 .publish(isClean ? .nodeLeft(node: node.name) : .nodeLost(node: node.name, evidence: causes[node.id])),
                 .log(isClean ? .info : .warning, "node \(node.name) \(isClean ? "left the cluster" : "was lost")"),
@@ -223,7 +223,7 @@ struct ClusterMembership: Sendable {
         // A fencing result is missing from the CIB if the previous DC was lost, or was itself the target.
         let unrecorded = cluster.holdings.fenced.compactMap { cluster.node(named: $0) }.sorted().filter { node in
             let state = cluster.document.nodeState(of: node)
-            return state?["expected"] != "down" || state?["in_ccm"] == "true" || state?.child("lrm") != nil
+            return state?.expected != .down || state?.isMember == true || state?.hasHistory == true
         }
         var operations = Self.shutdownRetractions(in: cluster)
         operations += unrecorded.flatMap { NodeStates.fenced(cluster.named($0)) }
@@ -236,12 +236,8 @@ struct ClusterMembership: Sendable {
 
     /// Returns the nodes that the CIB still shows as members although they are not.
     private static func staleMembers(in cluster: ClusterView) -> [NodeID] {
-        cluster.document.status.children("node_state").compactMap { state in
-            guard state["in_ccm"] == "true", state["remote_node"] != "true", let id = state.id.flatMap({ UInt32($0) }),
-                !cluster.isMember(NodeID(id))
-            else { return nil }
-            return NodeID(id)
-        }
+        let recorded = cluster.document.recordedNodes.filter { $0.isMember && !$0.isRemote }
+        return recorded.compactMap(\.nodeID).filter { !cluster.isMember($0) }
     }
 
     /// Returns the CIB operations that delete the `shutdown` attribute of nodes that left before a DC had recorded them
@@ -251,7 +247,7 @@ struct ClusterMembership: Sendable {
     /// a clean shutdown and would not fence the node.
     private static func shutdownRetractions(in cluster: ClusterView) -> [CIBOperation] {
         cluster.settings.nodes.filter { node in
-            !cluster.isMember(node.id) && cluster.document.nodeState(of: node.id)?["in_ccm"] != "true"
+            !cluster.isMember(node.id) && cluster.document.nodeState(of: node.id)?.isMember != true
                 && cluster.document.transientAttribute("shutdown", of: node.id) != nil
         }.map { NodeStates.removeAttribute("shutdown", of: $0.id) }
     }

@@ -1,6 +1,7 @@
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Fencing
 import XMLTree
 
@@ -72,7 +73,7 @@ struct CrashRecovery: Sendable {
         // A daemon may be alone for a moment before it finds the others.
         guard cluster.members.count > 1 || noted == Self.text(Self.absentNodes(in: cluster)) else { return [] }
         hasCheckedCount = true
-        let wasAwaited = cluster.document.nodeState(of: cluster.settings.node)?["in_ccm"] == "true"
+        let wasAwaited = cluster.document.nodeState(of: cluster.settings.node)?.isMember == true
         return wasAwaited ? [] : [Self.clearCount]
     }
 

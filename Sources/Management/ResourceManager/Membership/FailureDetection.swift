@@ -69,8 +69,7 @@ struct FailureDetection: Sendable {
 
     /// Tells the messaging layer if the cost of removing a node has changed.
     mutating func updateResourceCount(in cluster: ClusterView) -> [ComponentEffect] {
-        let active = RecordedResource.active(in: cluster.document.nodeState(of: cluster.settings.node))
-            .filter { !$0.isFenceDevice }
+        let active = cluster.document.activeResources(on: cluster.settings.node).filter { !$0.isFenceDevice }
         // All nodes may run a clone, but the promoted role would have to move.
         let current = active.count + active.count(where: \.mayBePromoted)
         guard current != resourceCount else { return [] }

@@ -36,7 +36,7 @@ struct WitnessHints: Sendable {
             examined.map({ $0 != (cluster.document.version, standing) }) ?? true
         else { return hints }
         examined = (cluster.document.version, standing)
-        let count = cluster.document.histories(of: cluster.settings.node)?.children.count ?? 0
+        let count = cluster.document.histories(of: cluster.settings.node).count
         nextExamination = cluster.now + Self.pausePerResource * max(count - Self.cheapResourceCount, 0)
         let own = Self.weight(of: cluster.settings.node, in: cluster)
         if standing == .lost {
@@ -52,7 +52,7 @@ struct WitnessHints: Sendable {
 
     /// Counts the promoted resources and all active resources of a node, including failed ones.
     private static func weight(of node: NodeID, in cluster: ClusterView) -> (promoted: Int, active: Int) {
-        let active = RecordedResource.active(in: cluster.document.nodeState(of: node)).filter { !$0.isFenceDevice }
+        let active = cluster.document.activeResources(on: node).filter { !$0.isFenceDevice }
         return (active.count(where: \.mayBePromoted), active.count)
     }
 }

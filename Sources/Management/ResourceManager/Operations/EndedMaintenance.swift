@@ -39,23 +39,22 @@ struct EndedMaintenance: Sendable {
 
     /// Call this before a scheduler run too: a rule or a transient attribute can end a node's maintenance.
     mutating func nodesMayHaveChanged(in cluster: ClusterView) {
-        let states = cluster.document.status.children("node_state")
-        let isTransient = states.contains {
-            cluster.document.transientAttribute("maintenance", of: NodeStateID($0.id ?? "")) != nil
-        }
+        let states = cluster.document.recordedNodes
+        let isTransient = states.contains { $0.attributes["maintenance"] != nil }
         let (former, reader) = (nodes, isMentioned || isTransient ? cluster.reader : nil)
-        nodes = Set(states.filter { reader?.isInMaintenance(node: $0["uname"] ?? "") == true }.compactMap(\.id))
+        nodes = Set(states.filter { reader?.isInMaintenance(node: $0.name ?? "") == true }.compactMap(\.id))
         let returned = former.subtracting(nodes)
         if returned.isEmpty { return }
-        let moved = Set(states.filter { returned.contains($0.id ?? "") }.flatMap(resourcesThatMayBeActive))
+        let moved = Set(states.filter { returned.contains($0.id ?? "") }.flatMap(\.resourcesThatMayBeActive))
         verify(in: cluster) { node, id in returned.contains(node) || moved.contains(id) }
     }
 
     private mutating func verify(in cluster: ClusterView, where isConcerned: (_ node: String, _ id: String) -> Bool) {
         guard cluster.options.probesAtStartup else { return }
-        for node in cluster.document.status.children("node_state").compactMap(\.id) {
-            for history in cluster.document.histories(of: NodeStateID(node))?.children ?? [] {
-                guard let id = history.id, isConcerned(node, id), let agent = AgentReference(of: history),
+        for state in cluster.document.recordedNodes {
+            guard let node = state.id else { continue }
+            for history in state.resources {
+                guard let id = history.id, isConcerned(node, id), let agent = history.agent,
                     agent.standard != .stonith, !agent.isConnection
                 else { continue }
                 pending[node, default: []].insert(id)
@@ -88,10 +87,10 @@ struct EndedMaintenance: Sendable {
     private static func mark(_ ids: Set<String>, in list: inout XMLElement) {
         for index in list.children.indices where ids.contains(list.children[index].id ?? "") {
             // The monitor of an unmanaged resource keeps running, and notices when it is stopped by hand.
-            let history = sortedHistory(of: list.children[index]).filter {
-                !$0.isRecurringOperation || recordedResult($0) != .notRunning
-            }
-            if mayBeVerified(history) { list.children[index][UnverifiedHistory.attribute] = "true" }
+            var resource = RecordedResource(list.children[index])
+            let history = resource.operations.ignoring { $0.isRecurring && $0.code == .notRunning }
+            if history.mayBeVerified { resource.isUnverified = true }
+            list.children[index] = resource.element
         }
     }
 }

@@ -11,9 +11,9 @@ struct LeftoverSettings: Sendable {
 
     mutating func configurationChanged(in cluster: ClusterView) {
         // One that was deleted earlier has been stopped since, unless it still has a history.
-        deleted = deleted.filter { id, _ in
-            cluster.document.histories(of: cluster.settings.node)?.children.contains { $0.id.map(baseName) == id }
-                ?? true
+        if !deleted.isEmpty, let state = cluster.document.nodeState(of: cluster.settings.node), state.hasHistory {
+            let recorded = Set(state.resources.ids.map(baseName))
+            deleted = deleted.filter { recorded.contains($0.key) }
         }
         deleted.merge(configured) { $1 }
         configured = cluster.values(ofMetaAttribute: "leftover-processes")

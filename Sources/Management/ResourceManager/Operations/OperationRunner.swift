@@ -29,7 +29,9 @@ struct OperationRunner: Sendable {
 
     var inventory: Inventory { executor.inventory }
 
-    func isRecorded(_ key: OperationKey, in history: XMLElement?) -> Bool { executor.isRecorded(key, in: history) }
+    func isRecorded(_ key: OperationKey, in history: RecordedResource?) -> Bool {
+        executor.isRecorded(key, in: history)
+    }
 
     mutating func tellExecutor(
         _ event: OperationExecutor.Event, policy: InterruptionPolicy, at now: Instant, wallTime: WallTime
@@ -206,7 +208,7 @@ struct OperationRunner: Sendable {
     func unrecordedOrphans(
         remotes: RemoteNodes, dependencies: ResourceDependencies, in cluster: ClusterView
     ) -> [ComponentEffect] {
-        guard cluster.document.nodeState(of: cluster.settings.node)?["join"] == "member" else { return [] }
+        guard cluster.document.nodeState(of: cluster.settings.node)?.join == .member else { return [] }
         let inventories =
             [(NodeStateID(cluster.settings.node), inventory)]
             + remotes.connected.map { (NodeStateID($0), remotes.inventory(of: $0)) }

@@ -2,7 +2,6 @@ import Agents
 import Basics
 import CIB
 import CIBReading
-import XMLTree
 
 /// What a node does about a copy of a resource that the cluster has not started there.
 enum SecondCopyResponse {
@@ -21,10 +20,10 @@ enum SecondCopyResponse {
     /// Returns the places of all active resources, by the ID of the primitive.
     static func places(in cluster: ClusterView) -> [String: [Place]] {
         var places: [String: [Place]] = [:]
-        for state in cluster.document.status.children("node_state") {
-            for each in RecordedResource.active(in: state) {
+        for state in cluster.document.recordedNodes {
+            for each in state.activeResources {
                 places[baseName(each.id), default: []].append(
-                    Place(node: state["uname"] ?? "", isOnline: state["in_ccm"] == "true", hasFailed: each.hasFailed))
+                    Place(node: state.name ?? "", isOnline: state.isMember, hasFailed: each.hasFailed))
             }
         }
         return places

@@ -50,8 +50,8 @@ struct ServiceLinks: Sendable {
             }
         }
         var present: [String: String] = [:]
-        state.child("transient_attributes")?.forEachDescendant {
-            if let name = $0["name"], name.hasPrefix(ServiceAddress.deadLinkPrefix) { present[name] = $0["value"] }
+        for attribute in state.attributes where attribute.name.hasPrefix(ServiceAddress.deadLinkPrefix) {
+            present[attribute.name] = attribute.value
         }
         let changed = Set(wanted.keys).union(present.keys).filter { wanted[$0] != present[$0] }.sorted()
         guard !changed.isEmpty else { return [] }

@@ -26,7 +26,7 @@ struct ServiceReload: Equatable {
     func delivered(in cluster: ClusterView) -> [ComponentEffect] {
         guard node == cluster.settings.node else { return [] }
         guard cluster.phase != .departing, let history = cluster.document.history(of: resource, on: node),
-            let agent = AgentReference(of: history)
+            let agent = history.agent
         else { return [.send(.serviceReloaded(key: key, failure: "it is not running there"))] }
         return [
             .log(.info, "reloading \(resource) on request"),

@@ -157,8 +157,8 @@ struct UnitResources: Sendable {
         request["CRM_meta_clone"] == nil
             && cluster.members.contains { member in
                 member.node != cluster.settings.node
-                    && cluster.document.nodeState(of: member.node).map {
-                        resourcesThatMayBeActive(in: $0).contains(request.resource)
+                    && cluster.document.history(of: request.resource, on: member.node).map {
+                        !$0.isFenceDevice && !$0.isConnection && $0.operations.mayBeActive
                     } == true
             }
     }

@@ -4,7 +4,6 @@ import CIB
 import CIBReading
 import Executor
 import Incidents
-import XMLTree
 
 /// The state of each resource on each node, according to the CIB's status section. It is an index: an operation's result
 /// costs the same however many resources there are.
@@ -52,22 +51,21 @@ struct ServiceStates: Sendable {
     ///
     /// - Returns: The history IDs whose record has changed, and whether any of `nodes` has.
     mutating func read(_ document: CIBDocument, after change: CIBChangeSummary?) -> (ids: [String], hasNodes: Bool) {
-        let states = document.status.children.filter { $0.name == "node_state" }
+        let states = document.recordedNodes
         var (changed, hasNodes) = ([String](), false)
         for state in states {
             guard let id = state.id, change?.nodeStates.contains(id) ?? true || nodes[id] == nil else { continue }
             let node = Node(
-                name: state["uname"] ?? id, isRemote: state["remote_node"] == "true",
-                isRecordedUp: state["in_ccm"] == "true" && state["join"] != "pending",
-                hasLeftCleanly: state["expected"] == "down",
-                maintenance: document.transientAttribute("maintenance", of: NodeStateID(id)))
+                name: state.name ?? id, isRemote: state.isRemote,
+                isRecordedUp: state.isMember && state.join != .pending,
+                hasLeftCleanly: state.expected == .down, maintenance: state.attributes["maintenance"])
             if nodes.updateValue(node, forKey: id) != node { hasNodes = true }
-            let entries = state.child("lrm")?.child("lrm_resources")?.children ?? []
+            let entries = state.resources
             if !readSome(change?.resources, in: entries, of: id, &changed) { readAll(entries, of: id, &changed) }
         }
         if nodes.count != states.count {
             for id in Set(nodes.keys).subtracting(states.compactMap(\.id)) {
-                readAll([], of: id, &changed)
+                readAll(RecordedResources(), of: id, &changed)
                 (nodes[id], positions[id], hasNodes) = (nil, nil, true)
             }
         }
@@ -76,7 +74,7 @@ struct ServiceStates: Sendable {
 
     /// Returns `false` if the node's whole history must be read, because entries were deleted or many have changed.
     private mutating func readSome(
-        _ ids: [String]?, in entries: [XMLElement], of node: String, _ changed: inout [String]
+        _ ids: [String]?, in entries: RecordedResources, of node: String, _ changed: inout [String]
     )
         -> Bool
     {
@@ -94,7 +92,7 @@ struct ServiceStates: Sendable {
         return positions[node]?.count ?? 0 == entries.count
     }
 
-    private mutating func readAll(_ entries: [XMLElement], of node: String, _ changed: inout [String]) {
+    private mutating func readAll(_ entries: RecordedResources, of node: String, _ changed: inout [String]) {
         var found: [String: Int] = [:]
         for (index, entry) in entries.enumerated() {
             guard let id = entry.id else { continue }
@@ -113,42 +111,31 @@ struct ServiceStates: Sendable {
         changed.append(id)
     }
 
-    /// Returns what the newest conclusive operation of an `lrm_resource` says.
-    private static func record(_ entry: XMLElement) -> Record {
+    /// Returns what the newest conclusive operation in a history says.
+    private static func record(_ resource: RecordedResource) -> Record {
         // A monitor that could not be launched says nothing about a service that has been running.
-        let history = sortedHistory(of: entry).filter {
-            ![.started, .promoted].contains($0.hold) || $0["operation"] != "monitor"
-                || OperationEvaluation(recorded: $0).status != .notInstalled
+        let history = resource.operations.ignoring {
+            $0.status == .notInstalled && $0.name == "monitor" && $0.isKnownToRun
         }
-        let states = history.reversed().lazy.compactMap { record in state(after: record).map { (record, $0) } }
+        let states = history.reversed().lazy.compactMap { entry in entry.outcome.map { (entry, Self.state($0)) } }
         guard let (last, state) = states.first else { return Record(state: .unprobed) }
-        guard let failure = state == .failed ? last : unrecoveredFailure(in: history) else {
-            return Record(state: state, isMonitored: last.isRecurringOperation && state >= .started)
+        guard let failure = state == .failed ? last : history.unrecoveredFailure else {
+            return Record(state: state, isMonitored: last.isRecurring && state >= .started)
         }
-        let before = states.first { $0.1 != .failed }?.1
-        // The attribute of an earlier failure can outlive it in the same entry.
-        let unnoticed = failure.isRecurringOperation ? failure[sinceLastWorkedAttribute].flatMap { UInt32($0) } : nil
         return Record(
-            state: .failed, beforeFailure: before, failedOperation: failure["operation"],
-            unnoticedSeconds: Double(unnoticed ?? 0) / 1000,
-            isFoundByProbe: failure["operation"] == "monitor" && !failure.isRecurringOperation)
+            state: .failed, beforeFailure: states.first { $0.1 != .failed }?.1, failedOperation: failure.name,
+            unnoticedSeconds: Double(failure.sinceLastWorked ?? 0) / 1000, isFoundByProbe: failure.isProbe)
     }
 
-    private static func state(after record: XMLElement) -> ServiceReading.State? {
-        let (operation, result) = (record["operation"], OperationEvaluation(recorded: record))
-        if operation == "notify" { return nil }
-        if record.isPendingOperation {
-            return ["start": .starting, "stop": .stopped, "promote": .started, "demote": .demoted][operation]
-        }
-        if result.foundNothing, record.hold != .started, record.hold != .promoted { return .absent }
-        guard result.status == .done else { return .failed }
-        switch (operation, result.code.withoutDegradation) {
-        case ("stop", .ok): return .stopped
-        case ("demote", .ok): return .demoted
-        case ("promote", .ok), ("monitor", .runningPromoted): return .promoted
-        case (_, .ok): return .started
-        case ("monitor", .notRunning) where !result.isFailure: return .absent
-        default: return .failed
+    private static func state(_ outcome: RecordedOperation.Outcome) -> ServiceReading.State {
+        switch outcome {
+        case .absent: .absent
+        case .stopped: .stopped
+        case .starting: .starting
+        case .started: .started
+        case .demoted: .demoted
+        case .promoted: .promoted
+        case .failed: .failed
         }
     }
 }

@@ -20,27 +20,22 @@ struct RemoteNodeState {
         self.cluster = cluster
     }
 
-    /// Returns the member that has connected last, according to a `node_state`.
-    static func host(in state: XMLElement) -> NodeID? {
-        state[HistoryClocks.hostAttribute].flatMap { UInt32($0) }.map { NodeID($0) }
-    }
-
     /// Whether another member has connected last, and still runs the connection.
     var hasOtherHost: Bool {
-        guard let host = cluster.document.nodeState(of: node).flatMap(Self.host) else { return false }
+        guard let host = cluster.document.nodeState(of: node)?.connectionHost else { return false }
         return host != cluster.settings.node && cluster.isMember(host)
             && cluster.document.isRunning(node.stateID, on: host)
     }
 
     /// Records the node as newly connected, with the history from its inventory. Other resources will be probed there.
-    func joined(hasRestarted: Bool, history: [XMLElement]) -> [CIBOperation] {
-        var state = element(isConnected: true, isFenced: false, erases: hasRestarted, origin: "remote_node_up")
-        state[HistoryClocks.hostAttribute] = cluster.settings.node.stateID
+    func joined(hasRestarted: Bool, history: [RecordedResource]) -> [CIBOperation] {
+        var state = record(isConnected: true, isFenced: false, erases: hasRestarted, origin: .connected)
+        state.connectionHost = cluster.settings.node
         let history = NodeStates.replaceHistory(of: node, with: history, reserved: cluster.lockedResources(of: node))
-        if hasRestarted { return [.replace(state, in: .section(.status), allowsCreation: true)] + history }
+        if hasRestarted { return [.overwrite(node: state)] + history }
         // The attributes are not copied, because a change to them may be on its way.
         return [
-            .modify(state, in: .section(.status), allowsCreation: true),
+            .update(node: state, allowsCreation: true),
             NodeStates.removeAttribute("shutdown", of: node),
         ] + history
     }
@@ -49,28 +44,26 @@ struct RemoteNodeState {
     ///
     /// - Parameter generation: The attribute generation in this member's previous CIB.
     func connected(generation: UInt64?) -> [CIBOperation] {
-        var state = element(isConnected: true, isFenced: false, erases: false, origin: "remote_node_up")
-        state[HistoryClocks.hostAttribute] = cluster.settings.node.stateID
+        var state = record(isConnected: true, isFenced: false, erases: false, origin: .connected)
+        state.connectionHost = cluster.settings.node
         if let generation, generation > 0 { state.attributeGeneration = generation }
-        return [.modify(state, in: .section(.status), allowsCreation: true)]
+        return [.update(node: state, allowsCreation: true)]
     }
 
     /// Records that the connection has migrated to this member.
     func takenOver() -> [CIBOperation] {
-        let state = XMLElement(
-            "node_state", ["id": node.stateID, HistoryClocks.hostAttribute: cluster.settings.node.stateID])
-        return [.modify(state, in: .section(.status))]
+        var state = RecordedNode(id: node.stateID)
+        state.connectionHost = cluster.settings.node
+        return [.update(node: state)]
     }
 
     /// Deletes the entries of the node's recurring monitors, so that the next transition starts them again.
     func forgetMonitors() -> [CIBOperation] {
-        (cluster.document.histories(of: node)?.children ?? []).flatMap { resource in
-            resource.children.flatMap { entry -> [CIBOperation] in
-                let interval = entry["interval"].flatMap { Int64($0) } ?? 0
-                guard interval > 0, entry.id == entry["operation_key"] else { return [] }
+        cluster.document.histories(of: node).flatMap { resource in
+            resource.entries.flatMap { entry -> [CIBOperation] in
+                guard entry.isRecurring, entry.id == entry.key else { return [] }
                 let key = OperationKey(
-                    resource: resource.id ?? "", operation: entry["operation"] ?? "",
-                    interval: .milliseconds(min(interval, 4_294_967_295)))
+                    resource: resource.id ?? "", operation: entry.name ?? "", interval: .milliseconds(entry.interval))
                 return HistoryChanges.forget(key, node: node)
             }
         }
@@ -79,22 +72,24 @@ struct RemoteNodeState {
     /// Records the node as offline after its connection resource was stopped. The operation history is kept.
     func left(wasLost: Bool) -> [CIBOperation] {
         // Resources keep running if the connection is restarted for the live migration of a guest node.
-        let isIdle = !(cluster.document.histories(of: node)?.children.contains { $0.showsActiveResource } ?? false)
+        let isIdle = !cluster.document.histories(of: node).contains { $0.operations.isStarted }
         let erases = isIdle && !wasLost
-        let state = element(isConnected: false, erases: erases, origin: "remote_node_down")
+        let state = record(isConnected: false, erases: erases, origin: .disconnected)
         // A lost connection makes operations fail. These failures must not ban resources from the node.
-        let erased = attributeNames.filter { $0 == "shutdown" || wasLost && FailureAttribute.parse($0) != nil }
+        let erased = cluster.document.attributes(of: node).map(\.name).filter {
+            $0 == "shutdown" || wasLost && FailureAttribute.parse($0) != nil
+        }
         let removals =
             erases
-            ? [.delete(XMLElement("transient_attributes", ["id": node.stateID]), in: .section(.status))]
+            ? [.eraseAttributes(ofNode: node.stateID)]
             : erased.map { NodeStates.removeAttribute($0, of: node) }
-        return [.modify(state, in: .section(.status))] + removals + keepShutdownRequest()
+        return [.update(node: state)] + removals + keepShutdownRequest()
     }
 
     /// Records that the node is confirmed to be down, and erases its history and attributes.
     func fenced() -> [CIBOperation] {
-        let state = element(isConnected: false, isFenced: true, erases: true, origin: "fencing_confirmed")
-        return [.replace(state, in: .section(.status), allowsCreation: true)] + keepShutdownRequest()
+        let state = record(isConnected: false, isFenced: true, erases: true, origin: .fenced)
+        return [.overwrite(node: state)] + keepShutdownRequest()
     }
 
     /// Writes the `shutdown` attribute back if the node has one. Without it, a new transition would assign resources to
@@ -118,52 +113,31 @@ struct RemoteNodeState {
         }.map { NodeStates.removeAttribute("shutdown", of: $0) }
     }
 
-    private var attributeNames: [String] {
-        let sets = cluster.document.nodeState(of: node)?.child("transient_attributes")?.children ?? []
-        return sets.flatMap(\.children).compactMap { $0["name"] }
-    }
-
-    private func element(isConnected: Bool, isFenced: Bool? = nil, erases: Bool, origin: String) -> XMLElement {
-        var state = XMLElement(
-            "node_state",
-            [
-                "remote_node": "true", "id": node.stateID, "uname": node.stateID,
-                "in_ccm": isConnected ? "true" : "false", "crm-debug-origin": origin,
-                "node_fenced": isFenced.map { $0 ? "1" : "0" },
-            ])
+    private func record(
+        isConnected: Bool, isFenced: Bool? = nil, erases: Bool, origin: RecordedNode.Origin
+    ) -> RecordedNode {
+        var state = RecordedNode(remote: node.stateID)
+        state.isMember = isConnected
+        state.origin = origin
+        if let isFenced { state.isFencedRemote = isFenced }
         if erases { state.attributeGeneration = (cluster.document.nodeState(of: node)?.attributeGeneration ?? 0) &+ 1 }
         return state
-    }
-}
-
-extension XMLElement {
-    /// How often the transient attributes in this `node_state` of a remote node have been erased.
-    var attributeGeneration: UInt64 {
-        get { self["attribute_generation"].flatMap { UInt64($0) } ?? 0 }
-        set { self["attribute_generation"] = String(newValue) }
-    }
-
-    /// Whether the last operation in this `lrm_resource` left the resource running.
-    fileprivate var showsActiveResource: Bool {
-        guard let last = lastAction(in: sortedHistory(of: self)) else { return false }
-        return !["stop", "migrate_to"].contains(last["operation"])
-            && [.ok, .runningPromoted].contains(recordedResult(last).withoutDegradation)
     }
 }
 
 extension CIBDocument {
     /// The remote nodes in the status section.
     var remoteNodes: [NodeStateID] {
-        status.children("node_state").filter { $0["remote_node"] == "true" }.compactMap(\.id).map { NodeStateID($0) }
+        recordedNodes.filter(\.isRemote).compactMap(\.id).map { NodeStateID($0) }
     }
 
     /// Returns whether the last operation of a resource on a member has left it running.
     func isRunning(_ resource: String, on node: NodeID) -> Bool {
-        history(of: resource, on: node)?.showsActiveResource ?? false
+        history(of: resource, on: node)?.operations.isStarted ?? false
     }
 
     /// Whether the status section has a remote node with this name.
-    func knowsRemoteNode(_ name: String) -> Bool { nodeState(of: NodeStateID(name))?["remote_node"] == "true" }
+    func knowsRemoteNode(_ name: String) -> Bool { nodeState(of: NodeStateID(name))?.isRemote == true }
 }
 
 extension TransitionGraph.Action {

@@ -40,7 +40,7 @@ struct RemoteNodes: Sendable {
 
     func inventory(of name: String) -> Inventory { nodes[name]?.executor.inventory ?? Inventory() }
 
-    func isRecorded(_ key: OperationKey, on name: String, in history: XMLElement?) -> Bool {
+    func isRecorded(_ key: OperationKey, on name: String, in history: RecordedResource?) -> Bool {
         nodes[name]?.executor.isRecorded(key, in: history) ?? true
     }
 
@@ -188,9 +188,9 @@ struct RemoteNodes: Sendable {
         _ name: String, _ arrival: RemoteConnection.Arrival, in cluster: ClusterView
     ) -> [ComponentEffect] {
         let state = RemoteNodeState(name, in: cluster)
-        let histories = cluster.document.histories(of: NodeStateID(name))?.children ?? []
+        let histories = Array(cluster.document.histories(of: NodeStateID(name)))
         let inventory = Inventory(histories: histories, parameters: parameters[name] ?? [:])
-        let lastCall = histories.flatMap(\.children).compactMap { $0["call-id"].flatMap { Int32($0) } }.max() ?? 0
+        let lastCall = histories.flatMap(\.entries).lastCall
         let executor = executor(inventory: inventory, lastCall: lastCall)
         nodes[name]?.executor = executor
         // After a migration, only the recurring monitors have ended with the previous connection.

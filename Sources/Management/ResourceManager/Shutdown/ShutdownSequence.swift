@@ -135,7 +135,7 @@ struct ShutdownSequence: Sendable {
     /// has, because a refresh has erased their history.
     private static func whatIsLeft(_ facts: Facts, in cluster: ClusterView) -> (recorded: [String], forgotten: [String])
     {
-        let recorded = cluster.document.nodeState(of: cluster.settings.node).map(resourcesThatMayBeActive) ?? []
+        let recorded = cluster.document.nodeState(of: cluster.settings.node)?.resourcesThatMayBeActive ?? []
         let forgotten = Set(facts.resourcesThatMayRun).subtracting(recorded).filter(cluster.isConfigured)
         return (recorded, forgotten.sorted())
     }

@@ -47,23 +47,23 @@ package enum OperationDigest {
 
 extension SchedulerContext {
     /// Compares the digests of a history entry with those of the current configuration.
-    mutating func compareDigests(_ resource: ResourceIndex, _ element: XMLElement, on node: NodeIndex)
+    mutating func compareDigests(_ resource: ResourceIndex, _ entry: RecordedOperation, on node: NodeIndex)
         -> OperationDigests
     {
-        let interval = UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0)
-        let task = element["operation"] ?? ""
+        let interval = entry.interval
+        let task = entry.name ?? ""
         let key = DigestKey(node: node, resource: resource, task: task, interval: interval)
         let wasExpired = state.expiredRecurring.contains(
-            ExpiredOperation(resource: resource, node: node, entry: element.id ?? ""))
-        let recordedRestart = wasExpired ? "calculated-failure-timeout" : element["op-restart-digest"]
+            ExpiredOperation(resource: resource, node: node, entry: entry.id ?? ""))
+        let recordedRestart = wasExpired ? "calculated-failure-timeout" : entry.restartDigest
         var digests =
             shared.digests[key]
             ?? calculateDigests(
-                resource, task, interval, on: node, element, withRestart: recordedRestart != nil,
+                resource, task, interval, on: node, entry, withRestart: recordedRestart != nil,
                 secure: state.input.options.isSanitized)
         if let calculated = digests.restart, let recordedRestart, calculated != recordedRestart {
             digests.comparison = .restart
-        } else if let recorded = element["op-digest"] {
+        } else if let recorded = entry.digest {
             if recorded != digests.all {
                 if !(interval == 0 && digests.comparison == .restart) { digests.comparison = .mismatch }
             } else {
@@ -77,7 +77,7 @@ extension SchedulerContext {
     }
 
     mutating func calculateDigests(
-        _ resource: ResourceIndex, _ task: String, _ interval: UInt32, on node: NodeIndex, _ element: XMLElement?,
+        _ resource: ResourceIndex, _ task: String, _ interval: UInt32, on node: NodeIndex, _ entry: RecordedOperation?,
         withRestart: Bool, secure: Bool
     ) -> OperationDigests {
         var result = OperationDigests()
@@ -94,11 +94,10 @@ extension SchedulerContext {
         let timeout = interval > 0 ? readOperationMeta(resource, task, interval, definition, on: node)["timeout"] : nil
         let filtered = OperationDigest.filter(all, timeout: timeout)
         result.all = OperationDigest.of(filtered)
-        if secure { result.secure = secureDigest(resource, node, element, filtered, result.all) }
-        if let element, withRestart {
+        if secure { result.secure = secureDigest(resource, node, entry, filtered, result.all) }
+        if let entry, withRestart {
             var restart = filtered
-            if let names = element["op-force-restart"] {
-                let wanted = Set(names.split(separator: " ").map(String.init))
+            if let wanted = entry.restartParameters {
                 restart = restart.filter { wanted.contains($0.key) }
             }
             result.restart = restart.count == filtered.count ? result.all : OperationDigest.of(restart)
@@ -107,17 +106,17 @@ extension SchedulerContext {
     }
 
     /// Calculates an operation's `op-secure-digest`, which excludes private parameters such as passwords. The algorithm
-    /// changed in feature set 3.16.0, so the one that matches the history entry `element` is used.
+    /// changed in feature set 3.16.0, so the one that matches the history entry is used.
     ///
     /// - Parameters:
     ///   - all: All parameters of the operation.
     ///   - digest: The digest of `all`, which is reused if no parameter is private.
     private mutating func secureDigest(
-        _ resource: ResourceIndex, _ node: NodeIndex, _ element: XMLElement?, _ all: [String: String], _ digest: String
+        _ resource: ResourceIndex, _ node: NodeIndex, _ entry: RecordedOperation?, _ all: [String: String],
+        _ digest: String
     ) -> String {
-        let names = element.map { $0["op-secure-params"] ?? "" } ?? "passwd password user"
-        let version = element?["crm_feature_set"] ?? state.input.cib["crm_feature_set"] ?? GraphAttribute.featureSet
-        let hidden = Set(names.split(separator: " ").map(String.init))
+        let hidden: Set<String> = entry.map { $0.privateParameters ?? [] } ?? ["passwd", "password", "user"]
+        let version = entry?.featureSet ?? state.input.cib["crm_feature_set"] ?? GraphAttribute.featureSet
         if version == GraphAttribute.featureSet || compareVersions(version, "3.16.0") >= 0 {
             let shown = all.filter { !hidden.contains($0.key) }
             return shown.count == all.count ? digest : OperationDigest.of(shown)

@@ -19,10 +19,10 @@ extension DecidingPhase {
     ///   - effective: Whether to return 0 once `failure-timeout` has passed since the last failure.
     ///   - includingLaunched: Whether to add the failures of resources that run inside this container or virtual
     ///     machine.
-    ///   - element: The history entry to check for `on-fail=block`, which prevents expiry. If `nil`, all are checked.
+    ///   - entry: The history entry to check for `on-fail=block`, which prevents expiry. If `nil`, all are checked.
     mutating func failCount(
         of index: ResourceIndex, on node: NodeIndex, effective: Bool = true, includingLaunched: Bool = false,
-        for element: XMLElement? = nil
+        for entry: RecordedOperation? = nil
     ) -> FailCount {
         let resource = state.resources[index]
         let working = placement[index]
@@ -30,14 +30,14 @@ extension DecidingPhase {
         let recorded = resource.historyID ?? resource.id
         let name = isUnique ? recorded : baseName(recorded)
         var result = FailCount()
-        for entry in state.nodes[node].failures[name] where matches(entry.rest[...], name, isUnique) {
-            if entry.isTime {
-                if let time = TextValue.time(entry.value) { result.lastFailure = max(result.lastFailure, time) }
-            } else if let score = TextValue.score(entry.value) {
+        for attribute in state.nodes[node].failures[name] where matches(attribute.rest[...], name, isUnique) {
+            if attribute.isTime {
+                if let time = TextValue.time(attribute.value) { result.lastFailure = max(result.lastFailure, time) }
+            } else if let score = TextValue.score(attribute.value) {
                 result.count += score
             }
         }
-        if result.count > .zero, working.failureExpiration > 0, isBlockedFailure(index, on: node, element) {
+        if result.count > .zero, working.failureExpiration > 0, isBlockedFailure(index, on: node, entry) {
             placement[index].failureExpiration = 0
         }
         let expiration = placement[index].failureExpiration
@@ -49,7 +49,7 @@ extension DecidingPhase {
         if includingLaunched, !resource.launched.isEmpty, !state.isBundled(index) {
             for launched in resource.launched {
                 let inner = failCount(
-                    of: launched, on: node, effective: effective, includingLaunched: true, for: element)
+                    of: launched, on: node, effective: effective, includingLaunched: true, for: entry)
                 result.count = Score(Int64(result.count.value) + Int64(inner.count.value))
                 result.lastFailure = max(result.lastFailure, inner.lastFailure)
             }
@@ -78,43 +78,28 @@ extension SchedulerContext {
     }
 
     /// Returns whether the failed operation has `on-fail=block`. Such failures do not expire.
-    fileprivate func isBlockedFailure(_ index: ResourceIndex, on node: NodeIndex, _ element: XMLElement?) -> Bool {
+    fileprivate func isBlockedFailure(_ index: ResourceIndex, on node: NodeIndex, _ entry: RecordedOperation?) -> Bool {
         let name = baseName(state.resources[index].id)
         return state.resources[index].operations.contains { operation in
             guard operation.element["on-fail"] == "block" else { return false }
-            if let element { return isFailure(of: operation, name, element) }
-            return recordedOperations(name, on: node).contains {
-                $0["operation"] == operation.name
-                    && TextValue.leadingInteger($0["interval"]) == Int64(operation.interval)
-                    && isFailure(of: operation, name, $0)
+            if let entry { return isFailure(of: operation, name, entry) }
+            return (recordedHistory(name, on: state.nodes[node].name)?.entries ?? []).contains {
+                $0.name == operation.name && $0.intervalText != nil && isFailure(of: operation, name, $0)
             }
         }
     }
 
-    private func isFailure(of operation: OperationDefinition, _ name: String, _ element: XMLElement) -> Bool {
-        guard UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0) == operation.interval,
-            element["operation"]?.lowercased() == operation.name.lowercased()
+    private func isFailure(of operation: OperationDefinition, _ name: String, _ entry: RecordedOperation) -> Bool {
+        guard entry.interval == operation.interval, entry.name?.lowercased() == operation.name.lowercased()
         else { return false }
-        if element.id == "\(name)_last_failure_0" { return true }
-        guard element.id == "\(name)_\(operation.name)_\(operation.interval)" else { return false }
-        return recordedResult(element).withoutDegradation != HistoryEntry.expectedResult(of: element)
+        if entry.id == "\(name)_last_failure_0" { return true }
+        guard entry.id == "\(name)_\(operation.name)_\(operation.interval)" else { return false }
+        return entry.code.withoutDegradation != entry.expectedCode
     }
 
-    /// Returns the `lrm_rsc_op` entries of a resource on a node. `name` is the resource's ID in the status section.
-    func recordedOperations(_ name: String, on node: NodeIndex) -> [XMLElement] {
-        recordedHistory(name, on: state.nodes[node].name)?.children("lrm_rsc_op") ?? []
-    }
-
-    /// Returns the `lrm_resource` element with the given ID on the named node.
-    func recordedHistory(_ name: String, on nodeName: String) -> XMLElement? {
-        for element in state.input.cib.child("status")?.children ?? []
-        where element.name == "node_state" && element["uname"] == nodeName {
-            for entry in element.child("lrm")?.child("lrm_resources")?.children ?? []
-            where entry.name == "lrm_resource" && entry.id == name {
-                return entry
-            }
-        }
-        return nil
+    /// Returns a resource's history on the named node. `name` is the resource's ID in the status section.
+    func recordedHistory(_ name: String, on nodeName: String) -> RecordedResource? {
+        state.status.history(of: name, onNodeNamed: nodeName)
     }
 }
 

@@ -6,6 +6,7 @@ import XMLTree
 struct ClusterState: Sendable {
     let input: SchedulerInput
     let references: References
+    let status: StatusSection
     /// The roles, flags and scores of all resources and nodes as unpacked from the CIB, before any placement decision.
     var present = Placement()
     /// The actions that are needed regardless of placement, such as stopping a failed resource or fencing a lost node.
@@ -50,13 +51,14 @@ struct ClusterState: Sendable {
     init(_ input: SchedulerInput) {
         self.input = input
         references = References(input.cib)
+        status = StatusSection(inCIB: input.cib)
     }
 }
 
 /// A history entry of a bundle's remote connection that has yet to be checked for changed parameters. The connection's
 /// address is the name of the container's host, so the check must wait until the container has been placed.
 struct DelayedCheck: Sendable {
-    var element: XMLElement
+    var entry: RecordedOperation
     var resource: ResourceIndex
     var node: NodeIndex
     var isLastFailure: Bool
@@ -83,7 +85,7 @@ struct FailedOperation: Sendable {
     var key: String
     var nodeName: String
     var resource: ResourceIndex
-    var element: XMLElement
+    var entry: RecordedOperation
 }
 
 extension ClusterState {

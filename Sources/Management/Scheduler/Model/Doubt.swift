@@ -1,4 +1,4 @@
-import XMLTree
+import CIBReading
 
 /// A node on which a resource is not known to run, but may: see `ResourceHold.isInDoubt`.
 ///
@@ -14,7 +14,7 @@ struct Doubt: Sendable {
     /// Whether only the source of a migration knows of it.
     var isImplied = false
     /// The entry of the stop that has failed there, if one has.
-    var failedStop: XMLElement?
+    var failedStop: RecordedOperation?
     /// What keeps the stop from running now, if anything does.
     var obstacle: HeldBackResource.Obstacle?
 }

@@ -10,30 +10,22 @@ extension Planner {
         for node in state.nodeOrder {
             guard placement[node].flags.contains(.maintenance) || placement.isAvailable(node) else { continue }
             let name = state.nodes[node].name
-            let states = state.input.cib.child("status")?.children("node_state") ?? []
-            guard
-                let list = states.first(where: { $0["uname"] == name && $0.child("lrm")?.child("lrm_resources") != nil }
-                )?
-                .child("lrm")?.child("lrm_resources")
+            guard let recorded = state.status.nodes(named: name).first(where: { $0.name == name && $0.hasHistory })
             else { continue }
-            for entry in list.children where entry.name == "lrm_resource" && !entry.children.isEmpty {
-                guard let id = entry.id else { continue }
-                for resource in owners(of: id, among: byName[id] ?? [], in: list, on: node) {
-                    compareHistory(entry, resource, on: node)
+            for history in recorded.resources where history.hasEntries {
+                guard let id = history.id else { continue }
+                for resource in owners(of: id, among: byName[id] ?? [], on: node) {
+                    compareHistory(history, resource, on: node)
                 }
             }
         }
     }
 
-    /// Returns the primitives that the `lrm_resource` entry with the given ID on `node` belongs to. There can be
+    /// Returns the primitives that the history with the given ID on `node` belongs to. There can be
     /// several, because the instances of an anonymous clone share one ID.
     ///
-    /// - Parameters:
-    ///   - known: The resources that use `id` in the configuration or the status section.
-    ///   - list: The node's `lrm_resources` element.
-    private func owners(
-        of id: String, among known: [ResourceIndex], in list: XMLElement, on node: NodeIndex
-    ) -> [ResourceIndex] {
+    /// - Parameter known: The resources that use `id` in the configuration or the status section.
+    private func owners(of id: String, among known: [ResourceIndex], on node: NodeIndex) -> [ResourceIndex] {
         let primitives = known.filter { state.resources[$0].isPrimitive }
         if state.input.options.matchesPacemaker { return primitives }
         let bundled = replica(among: known, on: node)
@@ -41,7 +33,7 @@ extension Planner {
             if let bundled, resource != bundled { return false }
             // If an instance has its own history on this node, this entry is stale.
             guard let own = state.resources[resource].historyID, own != id else { return true }
-            return list.childIndex("lrm_resource", id: own) == nil
+            return recordedHistory(own, on: state.nodes[node].name) == nil
         }
     }
 
@@ -56,7 +48,7 @@ extension Planner {
         return nil
     }
 
-    /// Returns a map from each ID that can appear in an `lrm_resource` entry to the resources that use it, in reverse
+    /// Returns a map from each ID that can appear in the history to the resources that use it, in reverse
     /// configuration order.
     private func resourcesByRecordedName() -> [String: [ResourceIndex]] {
         var result: [String: [ResourceIndex]] = [:]
@@ -72,7 +64,7 @@ extension Planner {
         return result
     }
 
-    private mutating func compareHistory(_ entry: XMLElement, _ index: ResourceIndex, on node: NodeIndex) {
+    private mutating func compareHistory(_ history: RecordedResource, _ index: ResourceIndex, on node: NodeIndex) {
         if state.resources[index].flags.contains(.removed) {
             if !state.resources[state.resources[index].root].isAnonymousClone {
                 planCleanup(index, on: node, because: .removed)
@@ -80,50 +72,47 @@ extension Planner {
             return
         }
         let isActive = state.resources[index].activeNodes.contains(node)
-        if agentChanged(index, entry, on: node, isActive: isActive) {
+        if agentChanged(index, history, on: node, isActive: isActive) {
             planCleanup(index, on: node, because: .agentChanged)
         }
         guard isActive else { return }
-        let history = sortedHistory(of: entry)
-        let range = activeRange(history)
-        if range.start < range.stop { return }
-        for (position, element) in history.enumerated() where position >= range.start {
-            compareOperation(element, index, on: node)
-        }
+        for entry in history.operations.sinceStart { compareOperation(entry, index, on: node) }
     }
 
-    private mutating func compareOperation(_ element: XMLElement, _ index: ResourceIndex, on node: NodeIndex) {
-        guard let operation = element["operation"] else { return }
-        let interval = UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0)
+    private mutating func compareOperation(_ entry: RecordedOperation, _ index: ResourceIndex, on node: NodeIndex) {
+        guard let operation = entry.name else { return }
+        let interval = entry.interval
         let inMaintenance =
             state.resources[index].flags.contains(.maintenance) || placement[node].flags.contains(.maintenance)
         if interval > 0, inMaintenance {
-            planCancel(index, element, shared.task(named: operation), interval, on: node, because: .maintenance)
-        } else if interval > 0 || showsParameters(element) {
+            planCancel(index, entry, shared.task(named: operation), interval, on: node, because: .maintenance)
+        } else if interval > 0 || showsParameters(entry) {
             if usesHostNameAsAddress(index) {
                 plan.delayedChecks.append(
-                    DelayedCheck(element: element, resource: index, node: node, isLastFailure: false))
-            } else if definitionChanged(index, element, on: node), failCount(of: index, on: node).count != .zero {
+                    DelayedCheck(entry: entry, resource: index, node: node, isLastFailure: false))
+            } else if definitionChanged(index, entry, on: node), failCount(of: index, on: node).count != .zero {
                 clearFailCount(of: index, on: node, because: .parametersChanged)
             }
         }
     }
 
     /// Returns whether the entry of an action has the digest of the parameters that the resource runs with.
-    private func showsParameters(_ element: XMLElement) -> Bool {
-        let operation = element["operation"]?.lowercased()
+    private func showsParameters(_ entry: RecordedOperation) -> Bool {
+        let operation = entry.name?.lowercased()
         // Pacemaker records a demotion with the configured parameters, and so forgets a restart that is due.
         if operation == "demote" {
-            return element["crm-debug-origin"] == lockstepOrigin && !state.input.options.matchesPacemaker
+            return entry.isWrittenByLockstep && !state.input.options.matchesPacemaker
         }
         return ["monitor", "start", "promote", "migrate_from"].contains(operation)
     }
 
-    private mutating func agentChanged(_ index: ResourceIndex, _ entry: XMLElement, on node: NodeIndex, isActive: Bool)
+    private mutating func agentChanged(
+        _ index: ResourceIndex, _ history: RecordedResource, on node: NodeIndex, isActive: Bool
+    )
         -> Bool
     {
         var changed = false
-        for name in ["type", "class", "provider"] where state.resources[index].element[name] != entry[name] {
+        for name in ["type", "class", "provider"] where state.resources[index].element[name] != history.element[name] {
             changed = true
             triggerUnfencing(index, on: node, because: "Device definition changed")
         }
@@ -149,20 +138,20 @@ extension Planner {
 
     /// Returns whether an operation's configuration has changed since it ran, and if so schedules a restart, reload or
     /// rescheduling.
-    mutating func definitionChanged(_ index: ResourceIndex, _ element: XMLElement, on node: NodeIndex) -> Bool {
-        guard let operation = element["operation"] else { return false }
-        let interval = UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0)
+    mutating func definitionChanged(_ index: ResourceIndex, _ entry: RecordedOperation, on node: NodeIndex) -> Bool {
+        guard let operation = entry.name else { return false }
+        let interval = entry.interval
         let task = shared.task(named: operation)
         if interval > 0, definition(index, operation, interval, includingDisabled: false) == nil {
             if state.options.cancelRemovedActions {
-                planCancel(index, element, task, interval, on: node, because: .notConfigured)
+                planCancel(index, entry, task, interval, on: node, because: .notConfigured)
             }
             return true
         }
         let effective: Task =
             interval == 0 && [.monitor, .migrateFrom, .promote, .demote].contains(task) ? .start : task
-        let digests = compareDigests(index, element, on: node)
-        if onlySecretsChanged(digests, element) { return false }
+        let digests = compareDigests(index, entry, on: node)
+        if onlySecretsChanged(digests, entry) { return false }
         switch digests.comparison {
         case .matches: return false
         case .restart:
@@ -174,7 +163,7 @@ extension Planner {
                     index, ActionKey(effective, interval: interval), effective, on: node, optional: true)
                 plan.actions[recurring].flags.insert(.reschedule)
                 setReason(recurring, .housekeeping(.operationChanged))
-            } else if element["op-restart-digest"] != nil {
+            } else if entry.restartDigest != nil {
                 triggerUnfencing(index, on: node, because: "Device parameters changed (reload)")
                 planReload(index, on: node)
             } else {
@@ -185,9 +174,9 @@ extension Planner {
     }
 
     /// Whether the only parameters that differ are secrets that were masked in the CIB.
-    func onlySecretsChanged(_ digests: OperationDigests, _ element: XMLElement) -> Bool {
+    func onlySecretsChanged(_ digests: OperationDigests, _ entry: RecordedOperation) -> Bool {
         state.input.options.isSanitized && digests.comparison != .matches
-            && digests.secure == element["op-secure-digest"]
+            && digests.secure == entry.secureDigest
     }
 
     private mutating func forceRestart(_ index: ResourceIndex, _ task: Task, _ interval: UInt32, on node: NodeIndex) {
@@ -217,13 +206,13 @@ extension Planner {
         for check in plan.delayedChecks.reversed() {
             let changed: Bool
             if check.isLastFailure {
-                switch compareDigests(check.resource, check.element, on: check.node).comparison {
+                switch compareDigests(check.resource, check.entry, on: check.node).comparison {
                 case .unknown, .matches: changed = false
                 case .mismatch, .restart: changed = true
                 }
             } else {
                 changed =
-                    definitionChanged(check.resource, check.element, on: check.node)
+                    definitionChanged(check.resource, check.entry, on: check.node)
                     && failCount(of: check.resource, on: check.node).count != .zero
             }
             if changed { clearFailCount(of: check.resource, on: check.node, because: .parametersChanged) }

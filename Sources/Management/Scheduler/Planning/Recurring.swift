@@ -181,11 +181,11 @@ extension Planner {
 
     /// Cancels a recurring operation that is in the history but no longer configured.
     mutating func planCancel(
-        _ index: ResourceIndex, _ element: XMLElement, _ task: Task, _ interval: UInt32, on node: NodeIndex,
+        _ index: ResourceIndex, _ entry: RecordedOperation, _ task: Task, _ interval: UInt32, on node: NodeIndex,
         because reason: RequiredActionReason
     ) {
         let cancel = cancelAction(index, task, interval, on: node, because: reason)
-        if let callID = element["call-id"] { plan.actions[cancel].setMeta("call-id", callID) }
+        if let callID = entry.callText { plan.actions[cancel].setMeta("call-id", callID) }
         addOrdering(end(index, .stop), end(cancel), .ordered)
     }
 }

@@ -10,7 +10,8 @@ package struct ClusterStatus: Sendable, Equatable {
     package var nodes: [NodeCondition]
     /// The top-level resources, highest priority first. Orphaned resources (those no longer configured) come last, and
     /// are included only while active.
-    package var resources: [ResourceCondition]
+    package var resources: [ResourceCondition] { index.resources }
+    private let index: ConditionIndex
     /// The failed operations to show in the status. Probes that could not run the agent, for example because it is not
     /// installed, are left out.
     package var failures: [FailedAction]
@@ -71,6 +72,13 @@ package struct ClusterStatus: Sendable, Equatable {
         package var startFailureIsFatal = true
     }
 
+    init(summary: Summary, nodes: [NodeCondition], resources: [ResourceCondition], failures: [FailedAction]) {
+        self.summary = summary
+        self.nodes = nodes
+        self.failures = failures
+        index = ConditionIndex(resources)
+    }
+
     /// The node that is the DC, or `nil` if there is none.
     package var controller: NodeCondition? { nodes.first(where: \.isController) }
 
@@ -79,7 +87,35 @@ package struct ClusterStatus: Sendable, Equatable {
 
     /// Returns the resources whose ID, display name or configuration ID is `name`. The ID of a cloned resource matches
     /// each of its instances.
-    package func resources(named name: String) -> [ResourceCondition] { resources.flatMap { $0.find(name) } }
+    package func resources(named name: String) -> [ResourceCondition] { index.resources(named: name) }
+}
+
+/// Gives the answers of `ResourceCondition.find` for all resources, without searching them.
+private struct ConditionIndex: Sendable, Equatable {
+    let resources: [ResourceCondition]
+    /// The resources and all their parts.
+    private var all: [ResourceCondition] = []
+    private var positions: [String: [Int]] = [:]
+
+    init(_ resources: [ResourceCondition]) {
+        self.resources = resources
+        for resource in resources { add(resource, except: []) }
+    }
+
+    /// - Parameter taken: The names that refer to an ancestor, and so not to its parts.
+    private mutating func add(_ resource: ResourceCondition, except taken: [String]) {
+        var names = taken
+        for name in [resource.id, resource.name, resource.configuredID] where !names.contains(name) {
+            positions[name, default: []].append(all.count)
+            names.append(name)
+        }
+        all.append(resource)
+        for part in resource.parts { add(part, except: names) }
+    }
+
+    func resources(named name: String) -> [ResourceCondition] { positions[name]?.map { all[$0] } ?? [] }
+
+    static func == (left: Self, right: Self) -> Bool { left.resources == right.resources }
 }
 
 /// The configured standard, provider and type of a resource agent.

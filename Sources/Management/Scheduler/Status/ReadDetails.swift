@@ -1,7 +1,6 @@
 import Agents
 import Basics
 import CIBReading
-import XMLTree
 
 // The optional parts of the status: node attributes, operation history, failures and bans.
 
@@ -45,13 +44,13 @@ extension StatusReader {
     mutating func histories() -> [NodeHistory] {
         var result: [NodeHistory] = []
         let recorded = recordedNames()
-        for element in state.input.cib.child("status")?.children ?? [] where element.name == "node_state" {
-            guard let id = element.id?.lowercased(),
+        for recordedNode in state.status.nodes {
+            guard let id = recordedNode.id?.lowercased(),
                 let node = state.nodeOrder.first(where: { state.nodes[$0].id.lowercased() == id }),
                 placement[node].flags.contains(.online)
             else { continue }
             var history = NodeHistory(node: state.nodes[node].name, resources: [])
-            for entry in element.child("lrm")?.child("lrm_resources")?.children("lrm_resource") ?? [] {
+            for entry in recordedNode.resources {
                 guard let name = entry.id, let resource = state.resourceByID[name] ?? recorded[name] else {
                     continue
                 }
@@ -62,7 +61,7 @@ extension StatusReader {
         return result
     }
 
-    /// Returns the resources that have a different ID in the status section, keyed by that `lrm_resource` ID.
+    /// Returns the resources that have a different ID in the status section, keyed by that ID.
     private func recordedNames() -> [String: ResourceIndex] {
         var result: [String: ResourceIndex] = [:]
         for index in state.resources.indices {
@@ -72,11 +71,12 @@ extension StatusReader {
     }
 
     private mutating func history(
-        _ entry: XMLElement, _ recordedName: String, of index: ResourceIndex, on node: NodeIndex
+        _ entry: RecordedResource, _ recordedName: String, of index: ResourceIndex, on node: NodeIndex
     ) -> ResourceHistory {
         let failures = failCount(of: index, on: node, effective: false)
         let resource = state.resources[index]
-        let operations = entry.children.filter { $0.name == "lrm_rsc_op" }.mergeSorted(by: compareHistory)
+        // `crm_mon` lists entries of the same age in document order.
+        let operations = OperationHistory(entry.entries.reversed())
         return ResourceHistory(
             recordedName: recordedName,
             name: resource.displayName,
@@ -116,7 +116,7 @@ extension StatusReader {
 
     func failures() -> [FailedAction] {
         state.failedOperations.compactMap {
-            HistoryEntry.isMaskedProbeFailure($0.element) ? nil : FailedAction($0)
+            $0.entry.isMaskedProbeFailure ? nil : FailedAction($0)
         }
     }
 
@@ -133,17 +133,15 @@ extension StatusReader {
 }
 
 extension ResourceHistory.Operation {
-    fileprivate init?(_ record: XMLElement) {
-        let operation = record["operation"] ?? ""
-        let isProbe = operation == "monitor" && record["interval"] ?? "0" == "0"
-        code = recordedResult(record)
-        guard operation != "notify", !(isProbe && code == .notRunning) else { return nil }
-        call = record["call-id"]
-        task = isProbe ? "probe" : operation
-        interval = record["interval"].flatMap { $0 == "0" ? nil : $0 }
-        changed = HistoryEntry.time(record, "last-rc-change")
-        queued = record["queue-time"]
-        duration = record["exec-time"]
+    fileprivate init?(_ entry: RecordedOperation) {
+        code = entry.code
+        guard entry.name != "notify", !(entry.isProbe && code == .notRunning) else { return nil }
+        call = entry.callText
+        task = entry.isProbe ? "probe" : entry.name ?? ""
+        interval = entry.isRecurring ? entry.intervalText : nil
+        changed = entry.changed
+        queued = entry.queueTimeText
+        duration = entry.durationText
     }
 }
 
@@ -151,13 +149,11 @@ extension FailedAction {
     /// Converts a failed history entry for display. Returns `nil` if its operation key cannot be parsed.
     fileprivate init?(_ failure: FailedOperation) {
         guard let name = OperationName(failure.key) else { return nil }
-        let record = failure.element
+        let entry = failure.entry
         self.init(
-            node: failure.nodeName, key: failure.key, hasKey: record["operation_key"] != nil, name: name,
-            code: recordedResult(record),
-            status: ExecutionStatus(rawValue: Int32(clamping: TextValue.leadingInteger(record["op-status"]) ?? 0)),
-            call: record["call-id"], exitReason: record["exit-reason"],
-            changed: HistoryEntry.time(record, "last-rc-change"), queued: record["queue-time"],
-            duration: record["exec-time"], operation: record["operation"], interval: record["interval"])
+            node: failure.nodeName, key: failure.key, hasKey: entry.key != nil, name: name, code: entry.code,
+            status: entry.status, call: entry.callText, exitReason: entry.exitReason, changed: entry.changed,
+            queued: entry.queueTimeText, duration: entry.durationText, operation: entry.name,
+            interval: entry.intervalText)
     }
 }

@@ -1,5 +1,6 @@
 import Agents
 import Basics
+import CIBReading
 import TransitionGraph
 import XMLTree
 
@@ -58,8 +59,7 @@ struct RetryTrial {
     /// Returns the bans to clear in each run. If there are too many, several resources share a run, and their latest bans
     /// wait. Two bans of one resource never do, because the plan would show only the first node's turn.
     private func batches(of resources: [StrandedResource]) -> [Set<Place>] {
-        var histories = 1
-        input.cib.child("status")?.forEachDescendant { if $0.name == "lrm_resource" { histories += 1 } }
+        let histories = RecordedNode.all(inCIB: input.cib).reduce(1) { $0 + $1.resources.count }
         let limit = min(max(Self.workLimit / histories, Self.runLimits.lowerBound), Self.runLimits.upperBound)
         var rounds: [[Place]] = []
         for resource in resources {
@@ -85,19 +85,19 @@ struct RetryTrial {
 
     /// Returns the input without the history and the fail counts of these resources on these nodes.
     private func input(clearing places: Set<Place>) -> SchedulerInput {
-        func clear(_ element: inout XMLElement, on node: String) {
-            element.removeChildren { child in
-                let counted = FailureAttribute.parse(child["name"] ?? "").map { String($0.resource) }
-                guard let id = child.name == "lrm_resource" ? child.id : counted else { return false }
-                return [id, baseName(id)].contains { places.contains(Place(resource: $0, node: node)) }
-            }
-            for index in element.children.indices where element.children[index].name != "lrm_resource" {
-                let owner = element.children[index]["uname"] ?? node
-                clear(&element.children[index], on: owner)
+        var input = input
+        input.cib.editStatus { status in
+            for name in Set(places.map(\.node)).sorted() {
+                func isCleared(_ id: String?) -> Bool {
+                    guard let id else { return false }
+                    return [id, baseName(id)].contains { places.contains(Place(resource: $0, node: name)) }
+                }
+                status.editNode(named: name) { node in
+                    node.removeResources { isCleared($0.id) }
+                    node.attributes.removeAll { isCleared(FailureAttribute.parse($0.name).map { String($0.resource) }) }
+                }
             }
         }
-        var input = input
-        input.cib.withChild("status") { clear(&$0, on: "") }
         return input
     }
 

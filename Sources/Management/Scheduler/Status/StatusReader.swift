@@ -21,9 +21,9 @@ struct StatusReader: DecidingPhase {
         self.state = state
         self.shared = shared
         placement = state.present
-        for failure in state.failedOperations where HistoryEntry.isMaskedProbeFailure(failure.element) {
+        for failure in state.failedOperations where failure.entry.isMaskedProbeFailure {
             probeFailures[failure.key, default: []].append(
-                .init(node: failure.nodeName, code: recordedResult(failure.element)))
+                .init(node: failure.nodeName, code: failure.entry.code))
         }
     }
 

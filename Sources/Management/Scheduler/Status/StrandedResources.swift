@@ -1,7 +1,7 @@
 import Agents
 import Basics
+import CIBReading
 import TransitionGraph
-import XMLTree
 
 /// Records that the failure of a primitive on a node keeps it from running.
 struct FailureBan: Sendable {
@@ -34,10 +34,11 @@ extension PlanReader {
             // A fail count without a failed operation was set by an administrator, in order to ban the node.
             let retried = banned.compactMap { node -> StrandedResource.Ban? in
                 let name = state.nodes[node].name
-                let entries = (failures[id] ?? []).filter { $0.nodeName == name }.map(\.element)
+                let entries = (failures[id] ?? []).filter { $0.nodeName == name }.map(\.entry)
                 let isQuiet = quiet.contains(node)
                 // A move is not worth it if the software was missing there.
-                let isWorthMove = mayMove && placement.isAvailable(node) && !entries.contains { $0["rc-code"] == "5" }
+                let isWorthMove =
+                    mayMove && placement.isAvailable(node) && !entries.contains { $0.code == .notInstalled }
                 guard isQuiet || isWorthMove, let time = entries.map(Self.endTime).max() else { return nil }
                 let isStopped = !instances.contains { state.resources[$0].activeNodes.contains(node) }
                 return .init(node: name, failedAt: WallTime(seconds: time), isStopped: isStopped, movesOthers: !isQuiet)
@@ -47,9 +48,9 @@ extension PlanReader {
     }
 
     /// The history has the time at which an operation began, and how many milliseconds it took.
-    private static func endTime(of entry: XMLElement) -> Int64 {
-        let duration = UInt32(entry["exec-time"] ?? "") ?? 0
-        return min(HistoryEntry.time(entry, "last-rc-change") ?? 0, 1 << 60) + Int64(duration / 1000)
+    private static func endTime(of entry: RecordedOperation) -> Int64 {
+        let duration = UInt32(entry.durationText ?? "") ?? 0
+        return (entry.changed ?? 0) + Int64(duration / 1000)
     }
 
     private func name(of index: ResourceIndex) -> String { state.resources[index].displayName }

@@ -19,7 +19,7 @@ extension ClusterReader {
         let resources = resourcesWithGuests(configuration?.child("resources"))
         readResources(resources)
         readTags(configuration?.child("tags"))
-        readStatus(state.input.cib.child("status"))
+        readStatus()
         rankNodes()
     }
 

@@ -1,7 +1,6 @@
 import Agents
 import Basics
 import CIBReading
-import XMLTree
 
 // Lets what a node's inventory knows (`ResourceHold`) outrank the answers of its agents.
 //
@@ -22,7 +21,7 @@ extension ClusterReader {
             return false
         }
         reading.isDisplaced = isBlocked && runsElsewhere(index, than: reading.node)
-        (reading.lastFailure, reading.lacksAgent) = (entry.element, isBlocked && !reading.isDisplaced)
+        (reading.lastFailure, reading.lacksAgent) = (entry.recorded, isBlocked && !reading.isDisplaced)
         recordFailure(entry, reading)
         if reading.lacksAgent {
             reading.response = max(reading.response, .block)
@@ -33,7 +32,7 @@ extension ClusterReader {
         placement[index].currentRole = .stopped
         if entry.operation == "stop" {
             // Fencing is no cure for software that is missing or rejects its parameters.
-            let isRefusal = OperationEvaluation(recorded: entry.element).isRefusal
+            let isRefusal = entry.recorded.evaluation.isRefusal
             if hold.isHeld, !isRefusal, response == .fence { reading.response = .fence }
         } else if entry.execution == .hardError {
             ban(state.placementUnit(of: index), after: reading, .hardError)
@@ -48,28 +47,28 @@ extension ClusterReader {
     private func runsElsewhere(_ index: ResourceIndex, than node: NodeIndex) -> Bool {
         state.placementUnit(of: index) == index
             && histories(of: index).contains { other, history in
-                other != node && placement[other].flags.contains(.online) && unrecoveredFailure(in: history) == nil
-                    && lastAction(in: history)?.hold == .started
+                other != node && placement[other].flags.contains(.online) && history.unrecoveredFailure == nil
+                    && history.lastAction?.hold == .started
             }
     }
 
-    private func histories(of index: ResourceIndex) -> [(node: NodeIndex, history: [XMLElement])] {
+    private func histories(of index: ResourceIndex) -> [(node: NodeIndex, history: OperationHistory)] {
         let id = state.resources[index].configurationID
         return state.nodeOrder.compactMap { node in
-            recordedHistory(id, on: state.nodes[node].name).map { (node, sortedHistory(of: $0)) }
+            recordedHistory(id, on: state.nodes[node].name).map { (node, $0.operations) }
         }
     }
 
     /// Notes the doubt with which a resource's history on a node ends, if any.
-    mutating func noteDoubt(after history: [XMLElement], _ reading: HistoryUnpackState) {
+    mutating func noteDoubt(after history: OperationHistory, _ reading: HistoryUnpackState) {
         let (index, node) = (reading.resource, reading.node)
         guard placement[index].currentRole <= .stopped, !state.input.options.matchesPacemaker,
-            let last = lastAction(in: history), let hold = last.hold, hold.isInDoubt || reading.isDisplaced
+            let last = history.lastAction, let hold = last.hold, hold.isInDoubt || reading.isDisplaced
         else { return }
         // An expired entry has left the state unknown, so that it is probed again.
-        if last["operation"] == "stop" { placement[index].currentRole = .stopped }
+        if last.name == "stop" { placement[index].currentRole = .stopped }
         if hold.isHeld { fenceIfLost(index, on: node) }
-        let hasFailed = last["operation"] == "stop" && !last.isPendingOperation
+        let hasFailed = last.name == "stop" && !last.isPending
         state.doubts.append(Doubt(resource: index, node: node, isHeld: hold.isHeld, failedStop: hasFailed ? last : nil))
     }
 
@@ -100,7 +99,7 @@ extension ClusterReader {
         for (deleted, node) in state.unstoppable where state.resources[deleted].isDeleted {
             for index in state.resources.indices where state.resources[index].agent == state.resources[deleted].agent {
                 let isNew = histories(of: index).allSatisfy { _, history in
-                    history.allSatisfy { HistoryEntry.isProbe($0) && $0.hold?.isHeld != true }
+                    history.allSatisfy { $0.isProbe && $0.hold?.isHeld != true }
                 }
                 if isNew { state.possibleRenames.append((index, node)) }
             }
@@ -128,7 +127,7 @@ extension ClusterReader {
         if nodes.prefix(isClone ? 1 : .max).contains(where: { placement[$0].flags.contains(.unclean) }) {
             return .fencing
         }
-        if let stop = doubt.failedStop { return .stopFailed(stop["exit-reason"] ?? "") }
+        if let stop = doubt.failedStop { return .stopFailed(stop.exitReason ?? "") }
         if placement[doubt.resource].flags.contains(.blocked) { return .blocked }
         let isAllowed = placement[doubt.resource].isManaged && !placement[doubt.node].flags.contains(.maintenance)
         return isAllowed ? nil : .maintenance
@@ -136,7 +135,7 @@ extension ClusterReader {
 
     /// Forgets the suspicion about a resource whose agent has refused parameters that it no longer has.
     private mutating func probeAgainIfCorrected(_ doubt: Doubt) {
-        guard !doubt.isHeld, let stop = doubt.failedStop, OperationEvaluation(recorded: stop).isRefusal,
+        guard !doubt.isHeld, let stop = doubt.failedStop, stop.evaluation.isRefusal,
             placement[doubt.node].flags.contains(.online)
         else { return }
         let isChanged =

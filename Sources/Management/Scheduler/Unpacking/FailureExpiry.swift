@@ -1,19 +1,19 @@
 import Agents
 import Basics
-import XMLTree
+import CIBReading
 
 extension ClusterReader {
     /// Returns whether a failure is older than `failure-timeout`, and schedules the clearing of expired fail counts.
     mutating func hasExpired(_ entry: inout HistoryEntry, _ reading: HistoryUnpackState) -> Bool {
         if entry.execution == .notInstalled { return false }
         let index = reading.resource
-        let isLastFailure = entry.id.hasSuffix("_last_failure_0")
+        let isLastFailure = entry.recorded.isLastFailure
         let expiration = seconds(placement[index].failureExpiration)
         var expired = false
         var unexpired = Score.zero
-        if expiration > 0, let lastRun = HistoryEntry.time(entry.element, "last-rc-change") {
+        if expiration > 0, let lastRun = entry.recorded.changed {
             expired = state.epoch >= lastRun + expiration && !reading.needsRecovery && !ignoresTimeout(entry, index)
-            let count = failCount(of: index, on: reading.node, for: entry.element)
+            let count = failCount(of: index, on: reading.node, for: entry.recorded)
             unexpired = count.count
             let until = count.lastFailure + expiration + 1
             if unexpired != .zero, state.epoch < until { shared.recheck(at: until) }
@@ -21,7 +21,7 @@ extension ClusterReader {
         var clears = false
         var reason = RequiredActionReason.expired
         if expired {
-            if failCount(of: index, on: reading.node, effective: false, for: entry.element).count != .zero {
+            if failCount(of: index, on: reading.node, effective: false, for: entry.recorded).count != .zero {
                 if unexpired == .zero { clears = true } else { expired = false }
             } else if isLastFailure, state.resources[index].remoteReconnect > 0 {
                 clears = true
@@ -63,10 +63,10 @@ extension ClusterReader {
         if usesHostNameAsAddress(reading.resource) {
             state.delayedChecks.append(
                 DelayedCheck(
-                    element: entry.element, resource: reading.resource, node: reading.node, isLastFailure: true))
+                    entry: entry.recorded, resource: reading.resource, node: reading.node, isLastFailure: true))
             return false
         }
-        switch compareDigests(reading.resource, entry.element, on: reading.node).comparison {
+        switch compareDigests(reading.resource, entry.recorded, on: reading.node).comparison {
         case .unknown, .matches: return false
         case .mismatch, .restart: return true
         }
@@ -90,7 +90,7 @@ extension ClusterReader {
         if flags.contains(.online), !flags.contains(.unclean) {
             // The recurring operation is still active. Treat its definition as changed, so that it is rescheduled.
             state.expiredRecurring.insert(
-                ExpiredOperation(resource: index, node: reading.node, entry: entry.element.id ?? ""))
+                ExpiredOperation(resource: index, node: reading.node, entry: entry.id))
             return true
         }
         return false

@@ -1,14 +1,13 @@
 import Agents
 import Basics
 import CIBReading
-import XMLTree
 
 /// The state accumulated while unpacking one resource's history on one node.
 struct HistoryUnpackState {
     let resource: ResourceIndex
     let node: NodeIndex
     var response = FailureResponse.ignore
-    var lastFailure: XMLElement?
+    var lastFailure: RecordedOperation?
     /// Whether the history ends with a failure. Nothing in it expires then, or the resource would seem to be healthy.
     var needsRecovery = false
     /// Whether the resource is blocked until its agent can be launched again.
@@ -25,9 +24,9 @@ extension ClusterReader {
     ]
 
     /// Applies one history entry to the resource's state. Call it with the oldest entry first.
-    mutating func readOperation(_ element: XMLElement, _ reading: inout HistoryUnpackState) {
-        guard let operation = element["operation"], Self.stateChanging.contains(operation),
-            var entry = HistoryEntry(element, matchesPacemaker: state.input.options.matchesPacemaker)
+    mutating func readOperation(_ record: RecordedOperation, _ reading: inout HistoryUnpackState) {
+        guard let operation = record.name, Self.stateChanging.contains(operation),
+            var entry = HistoryEntry(record, matchesPacemaker: state.input.options.matchesPacemaker)
         else { return }
         let isBundled = state.isBundled(reading.resource)
         let recorded = entry.result
@@ -171,7 +170,7 @@ extension ClusterReader {
         } else {
             switch entry.operation {
             case "monitor":
-                if let failure = reading.lastFailure, entry.key == failure["operation_key"] ?? failure.id {
+                if let failure = reading.lastFailure, entry.key == failure.key ?? failure.id {
                     clears = true
                 }
                 if reading.lacksAgent { clears = true }
@@ -218,7 +217,7 @@ extension ClusterReader {
         _ entry: HistoryEntry, _ response: FailureResponse, _ reading: inout HistoryUnpackState
     ) {
         let index = reading.resource
-        (reading.lastFailure, reading.lacksAgent, reading.hasFailed) = (entry.element, false, true)
+        (reading.lastFailure, reading.lacksAgent, reading.hasFailed) = (entry.recorded, false, true)
         let failRole = roleAfterFailure(index, entry.operation, response)
         if state.options.isSymmetric || entry.result != .notInstalled { recordFailure(entry, reading) }
         if reading.response < response { reading.response = response }
@@ -284,7 +283,7 @@ extension ClusterReader {
         }
         if isKnown { return }
         state.failedOperations.append(
-            FailedOperation(key: entry.key, nodeName: name, resource: reading.resource, element: entry.element))
+            FailedOperation(key: entry.key, nodeName: name, resource: reading.resource, entry: entry.recorded))
     }
 
     private mutating func maskProbeFailure(_ entry: HistoryEntry, _ reading: inout HistoryUnpackState) {
@@ -306,7 +305,7 @@ extension ClusterReader {
         case "stop" where state.resources[index].isDeleted && !state.input.options.matchesPacemaker: setActive(index)
         case "promote": placement[index].currentRole = .promoted
         case "migrate_to" where placement[reading.node].flags.contains(.unclean) && entry.migration == nil:
-            if let target = state.node(named: entry.element["migrate_target"]) {
+            if let target = state.node(named: entry.recorded.migrationTarget) {
                 requireStop(of: index, on: target)
             }
         default: break
@@ -317,11 +316,9 @@ extension ClusterReader {
         }
     }
 
-    private func isNewer(_ failure: XMLElement, than entry: HistoryEntry) -> Bool {
-        guard failure["operation"] == entry.operation, failure["interval"] != nil,
-            UInt32(clamping: TextValue.leadingInteger(failure["interval"]) ?? 0) == entry.interval,
-            let failedAt = HistoryEntry.time(failure, "last-rc-change"),
-            let pendingAt = HistoryEntry.time(entry.element, "last-rc-change")
+    private func isNewer(_ failure: RecordedOperation, than entry: HistoryEntry) -> Bool {
+        guard failure.name == entry.operation, failure.intervalText != nil, failure.interval == entry.interval,
+            let failedAt = failure.changed, let pendingAt = entry.recorded.changed
         else { return false }
         return failedAt >= pendingAt
     }

@@ -1,7 +1,6 @@
 import Agents
 import Basics
 import CIBReading
-import XMLTree
 
 extension SchedulerContext {
     /// Returns whether a node's daemon has stopped in maintenance mode. Its resources are then taken to be running, so
@@ -16,13 +15,12 @@ extension SchedulerContext {
 
 extension ClusterReader {
     /// Records the instances that were left promoted, so that no other instance is promoted in their place.
-    mutating func recordLeftPromoted(_ status: XMLElement) {
-        for element in status.children where element.name == "node_state" {
-            guard let node = node(of: element), hasLeftResourcesRunning(node) else { continue }
-            for entry in element.child("lrm")?.child("lrm_resources")?.children ?? []
-            where endsPromoted(sortedHistory(of: entry)) {
+    mutating func recordLeftPromoted() {
+        for recorded in state.status.nodes {
+            guard let node = node(of: recorded), hasLeftResourcesRunning(node) else { continue }
+            for history in recorded.resources where history.operations.mayBePromoted {
                 // Anonymous clone instances are recorded without instance numbers.
-                guard let id = entry.id, let instance = findResource(id) ?? findResource(id + ":0") else { continue }
+                guard let id = history.id, let instance = findResource(id) ?? findResource(id + ":0") else { continue }
                 state.leftPromoted[state.resources[instance].root, default: []].insert(node)
             }
         }

@@ -1,7 +1,6 @@
 import Agents
 import Basics
 import CIBReading
-import XMLTree
 
 // Unpacks the history of live migrations that Pacemaker or release 1.0.0 has recorded, by comparing the times of their
 // entries as Pacemaker does. The resource may be active on the source, the target or both, or the migration may be
@@ -11,37 +10,35 @@ extension ClusterReader {
     private func names(_ entry: HistoryEntry, source: NodeIndex?, target: NodeIndex?) -> (
         source: String, target: String
     )? {
-        guard let from = entry.element["migrate_source"], let to = entry.element["migrate_target"] else { return nil }
+        guard let from = entry.recorded.migrationSource, let to = entry.recorded.migrationTarget else { return nil }
         if let source, !NodeName(from).matches(state.nodes[source].name) { return nil }
         if let target, !NodeName(to).matches(state.nodes[target].name) { return nil }
         return (from, to)
     }
 
-    private func operations(_ id: String, on node: String) -> [XMLElement] {
-        recordedHistory(id, on: node)?.children("lrm_rsc_op") ?? []
+    private func operations(_ id: String, on node: String) -> [RecordedOperation] {
+        recordedHistory(id, on: node)?.entries ?? []
     }
 
     private func find(_ id: String, _ operation: String, on node: String, other: String?, succeeded: ResultCode? = nil)
-        -> XMLElement?
+        -> RecordedOperation?
     {
-        let partner = operation == "migrate_to" ? "migrate_target" : "migrate_source"
         let match = operations(id, on: node).first {
-            $0["operation"] == operation && (other == nil || operation == "monitor" || $0[partner] == other)
+            let partner = operation == "migrate_to" ? $0.migrationTarget : $0.migrationSource
+            return $0.name == operation && (other == nil || operation == "monitor" || partner == other)
         }
         guard let match, let succeeded else { return match }
-        let isDone =
-            TextValue.leadingInteger(match["rc-code"]) == Int64(succeeded.rawValue) && match["op-status"] == "0"
-        return isDone ? match : nil
+        return match.recordedCode == succeeded && match.status == .done ? match : nil
     }
 
     private func isUnknown(_ id: String, on node: String) -> Bool {
-        !operations(id, on: node).contains { $0["rc-code"] != String(ResultCode.unknown.rawValue) }
+        !operations(id, on: node).contains { $0.recordedCode != .unknown }
     }
 
-    private func changedAfter(_ id: String, on node: String, _ element: XMLElement) -> Bool {
+    private func changedAfter(_ id: String, on node: String, _ entry: RecordedOperation) -> Bool {
         let changing: Set<String> = ["start", "stop", "migrate_to", "migrate_from"]
         return operations(id, on: node).contains {
-            $0 != element && changing.contains($0["operation"] ?? "") && compareHistory($0, element) > 0
+            $0 != entry && changing.contains($0.name ?? "") && $0.isNewer(than: entry)
                 && !isStopUnderWay($0)
         }
     }
@@ -49,20 +46,22 @@ extension ClusterReader {
     /// Returns whether a history entry is a stop that is still pending. Callers ignore such a stop, because a live
     /// migration is not complete until its stop on the source has finished. With `matchesPacemaker`, the result is
     /// always `false`; Pacemaker does not run its scheduler during that stop.
-    private func isStopUnderWay(_ element: XMLElement) -> Bool {
-        element["operation"] == "stop" && element["op-status"] == "-1" && !state.input.options.matchesPacemaker
+    private func isStopUnderWay(_ entry: RecordedOperation) -> Bool {
+        entry.name == "stop" && entry.isPending && !state.input.options.matchesPacemaker
     }
 
-    private func stateIsNewer(_ id: String, on node: String, migrateTo: XMLElement?, migrateFrom: XMLElement?) -> Bool {
+    private func stateIsNewer(
+        _ id: String, on node: String, migrateTo: RecordedOperation?, migrateFrom: RecordedOperation?
+    ) -> Bool {
         guard var reference = migrateFrom ?? migrateTo else { return false }
-        if migrateFrom != nil, let migrateTo, NodeName(node).matches(reference["migrate_source"]) {
+        if migrateFrom != nil, let migrateTo, NodeName(node).matches(reference.migrationSource) {
             reference = migrateTo
         }
         if changedAfter(id, on: node, reference) { return true }
         guard let monitor = find(id, "monitor", on: node, other: nil, succeeded: .notRunning) else {
             return false
         }
-        return compareHistory(monitor, reference) > 0
+        return monitor.isNewer(than: reference)
     }
 
     private func isOnline(_ node: NodeIndex?) -> Bool { node.map { placement[$0].flags.contains(.online) } ?? false }
@@ -86,24 +85,24 @@ extension ClusterReader {
         let index = reading.resource
         let id = state.resources[index].id
         guard let (source, target) = names(entry, source: reading.node, target: nil) else { return }
-        let sourceIsNewer = changedAfter(id, on: source, entry.element)
+        let sourceIsNewer = changedAfter(id, on: source, entry.recorded)
         let migrateFrom = find(id, "migrate_from", on: target, other: source)
         // A connection stays on its source until `migrate_from` takes it over.
         if migrateFrom == nil, state.resources[index].flags.contains(.remoteConnection),
-            entry.element["crm-debug-origin"] == lockstepOrigin, !state.input.options.matchesPacemaker
+            entry.recorded.isWrittenByLockstep, !state.input.options.matchesPacemaker
         {
             return placement[index].currentRole = .started
         }
         var exit = ResultCode.ok
-        var status = ExecutionStatus.pending.rawValue
+        var status: ExecutionStatus? = .pending
         if let migrateFrom {
             if sourceIsNewer { return }
-            exit = recordedResult(migrateFrom)
-            status = Int32(clamping: TextValue.leadingInteger(migrateFrom["op-status"]) ?? -1)
+            exit = migrateFrom.code
+            status = migrateFrom.statusText == nil ? .pending : migrateFrom.status
         }
-        let targetIsNewer = stateIsNewer(id, on: target, migrateTo: entry.element, migrateFrom: migrateFrom)
+        let targetIsNewer = stateIsNewer(id, on: target, migrateTo: entry.recorded, migrateFrom: migrateFrom)
         if sourceIsNewer, targetIsNewer { return }
-        if exit == .ok, status == ExecutionStatus.done.rawValue {
+        if exit == .ok, status == .done {
             // A dangling migration: complete except for the stop on the source.
             placement[index].currentRole = .stopped
             state.resources[index].danglingMigrationSources.insert(reading.node, at: 0)
@@ -112,7 +111,7 @@ extension ClusterReader {
         placement[index].currentRole = .started
         let targetNode = state.node(named: target)
         let isActiveOnTarget = !targetIsNewer && mayBeRunning(on: targetNode)
-        if status != ExecutionStatus.pending.rawValue {
+        if status != .pending {
             if isActiveOnTarget, let targetNode {
                 addRunning(index, on: targetNode, failed: true)
             } else {
@@ -139,12 +138,13 @@ extension ClusterReader {
         guard let (source, target) = names(entry, source: reading.node, target: nil) else { return }
         placement[index].currentRole = .started
         let migrateFrom = find(id, "migrate_from", on: target, other: source, succeeded: .ok)
-        if !isUnknown(id, on: target), !stateIsNewer(id, on: target, migrateTo: entry.element, migrateFrom: migrateFrom)
+        if !isUnknown(id, on: target),
+            !stateIsNewer(id, on: target, migrateTo: entry.recorded, migrateFrom: migrateFrom)
         {
             if let node = state.node(named: target), mayBeRunning(on: node) {
                 addRunning(index, on: node, failed: false)
             }
-        } else if !changedAfter(id, on: source, entry.element) {
+        } else if !changedAfter(id, on: source, entry.recorded) {
             state.resources[index].danglingMigrationSources.insert(reading.node, at: 0)
         }
     }
@@ -157,7 +157,7 @@ extension ClusterReader {
         placement[index].currentRole = .started
         let migrateTo = find(
             id, "migrate_to", on: source, other: state.nodes[reading.node].name, succeeded: .ok)
-        if !isUnknown(id, on: source), !stateIsNewer(id, on: source, migrateTo: migrateTo, migrateFrom: entry.element),
+        if !isUnknown(id, on: source), !stateIsNewer(id, on: source, migrateTo: migrateTo, migrateFrom: entry.recorded),
             let node = state.node(named: source), mayBeRunning(on: node)
         {
             addRunning(index, on: node, failed: true)

@@ -5,20 +5,16 @@ import XMLTree
 // Unpacks the status section: tickets, node membership, and then resource histories.
 
 extension ClusterReader {
-    mutating func readStatus(_ status: XMLElement?) {
-        guard let status else { return }
-        for element in status.children {
-            switch element.name {
-            case "tickets": for ticket in element.children("ticket_state") { readTicket(ticket) }
-            case "node_state": readNodeState(element)
-            default: break
-            }
+    mutating func readStatus() {
+        for ticket in state.status.element.children("tickets").flatMap({ $0.children("ticket_state") }) {
+            readTicket(ticket)
         }
+        for recorded in state.status.nodes { readNodeState(recorded) }
         // The history of a guest or remote node can be unpacked only after its connection is known to be active, so
         // repeat until a pass finds nothing new.
-        while readHistories(status, includingAll: false) {}
-        _ = readHistories(status, includingAll: state.options.isFencingEnabled)
-        recordLeftPromoted(status)
+        while readHistories(includingAll: false) {}
+        _ = readHistories(includingAll: state.options.isFencingEnabled)
+        recordLeftPromoted()
         for container in state.stopNeeded {
             if let node = currentNode(of: container) { requireStop(of: container, on: node) }
         }
@@ -41,31 +37,30 @@ extension ClusterReader {
         state.tickets[id] = ticket
     }
 
-    func node(of element: XMLElement) -> NodeIndex? {
-        if let id = element.id?.lowercased(),
+    func node(of recorded: RecordedNode) -> NodeIndex? {
+        if let id = recorded.id?.lowercased(),
             let match = state.nodeOrder.first(where: { state.nodes[$0].id.lowercased() == id })
         {
             return match
         }
-        return state.node(named: element["uname"])
+        return state.node(named: recorded.name)
     }
 
-    private mutating func readNodeState(_ element: XMLElement) {
-        guard element.id != nil, let node = node(of: element) else { return }
+    private mutating func readNodeState(_ recorded: RecordedNode) {
+        guard recorded.id != nil, let node = node(of: recorded) else { return }
         if state.nodes[node].isRemoteKind {
-            let isFenced = (TextValue.leadingInteger(element["node_fenced"]) ?? 0) > 0
-            if isFenced {
+            if recorded.isFencedRemote {
                 placement[node].flags.insert(.remoteFenced)
             } else {
                 placement[node].flags.remove(.remoteFenced)
             }
             return
         }
-        addAttributes(element.child("transient_attributes"), to: node, overwriting: true)
+        addAttributes(recorded.attributes.element(), to: node, overwriting: true)
         applyNodeAttributes(node)
         placement[node].flags.remove(.unclean)
         placement[node].flags.insert(.seen)
-        determineClusterNodeStatus(node, element)
+        determineClusterNodeStatus(node, recorded)
         if !state.options.isQuorate, placement[node].flags.contains(.online), state.options.quorumPolicy == .fence {
             fence(node, because: "cluster does not have quorum")
         }
@@ -79,42 +74,24 @@ extension ClusterReader {
 
     // MARK: - Cluster nodes
 
-    private mutating func determineClusterNodeStatus(_ node: NodeIndex, _ element: XMLElement) {
+    private mutating func determineClusterNodeStatus(_ node: NodeIndex, _ recorded: RecordedNode) {
         placement[node].flags.remove(.shutdown)
         if state.shutdownRequested(node) {
             placement[node].flags.insert(.shutdown)
-        } else if element["expected"]?.lowercased() == "member" {
+        } else if recorded.expected?.ignoringCase == .member {
             placement[node].flags.insert(.expectedUp)
         }
-        if let since = memberSince(element), since > 0 { placement[node].flags.insert(.member) }
+        if let since = recorded.memberSince(now: state.epoch), since > 0 { placement[node].flags.insert(.member) }
         let isOnline =
-            state.options.isFencingEnabled ? isOnlineWithFencing(node, element) : isOnlineWithoutFencing(node, element)
+            state.options.isFencingEnabled
+            ? isOnlineWithFencing(node, recorded) : isOnlineWithoutFencing(node, recorded)
         if isOnline { placement[node].flags.insert(.online) }
         if !isOnline || placement[node].flags.contains(.shutdown) { state.nodes[node].score = .minusInfinity }
     }
 
-    /// Returns when a node became a cluster member, in seconds since the epoch, according to `in_ccm` in its
-    /// `node_state`. The result is 0 if the node is not a member, and `nil` if it has never been seen.
-    private func memberSince(_ element: XMLElement) -> Int64? {
-        guard let text = element["in_ccm"] else { return nil }
-        if let isMember = TextValue.boolean(text) { return isMember ? state.epoch : 0 }
-        guard let time = TextValue.time(text), time >= 0 else { return nil }
-        return time
-    }
-
-    /// Returns when a node's controller joined the controllers' CPG group, in seconds since the epoch, according to
-    /// `crmd` in its `node_state`. The result is 0 if it is offline, and 1 if it is online but no time is recorded.
-    private func onlineSince(_ element: XMLElement) -> Int64 {
-        switch element["crmd"]?.lowercased() {
-        case nil, "offline": return 0
-        case "online": return 1
-        case let text: return max(0, TextValue.time(text) ?? 0)
-        }
-    }
-
-    private mutating func isOnlineWithoutFencing(_ node: NodeIndex, _ element: XMLElement) -> Bool {
-        guard let member = memberSince(element), member > 0 else { return false }
-        if onlineSince(element) > 0 { return element["join"]?.lowercased() == "member" }
+    private mutating func isOnlineWithoutFencing(_ node: NodeIndex, _ recorded: RecordedNode) -> Bool {
+        guard let member = recorded.memberSince(now: state.epoch), member > 0 else { return false }
+        if recorded.isOnline { return recorded.join?.ignoringCase == .member }
         if placement[node].flags.contains(.expectedUp) { fence(node, because: "peer is unexpectedly down") }
         return false
     }
@@ -124,41 +101,41 @@ extension ClusterReader {
         return TextValue.boolean(text) ?? ((TextValue.leadingInteger(text) ?? 0) > 0)
     }
 
-    private mutating func isOnlineWithFencing(_ node: NodeIndex, _ element: XMLElement) -> Bool {
-        let member = memberSince(element)
-        let online = onlineSince(element)
-        let join = element["join"]
-        if placement[node].flags.contains(.shutdown) { return online > 0 }
+    private mutating func isOnlineWithFencing(_ node: NodeIndex, _ recorded: RecordedNode) -> Bool {
+        let member = recorded.memberSince(now: state.epoch)
+        let isOnline = recorded.isOnline
+        let join = recorded.join
+        if placement[node].flags.contains(.shutdown) { return isOnline }
         guard let member else {
             fence(node, because: "peer has not been seen by the cluster")
             return false
         }
-        if join == "banned" {
+        if join == .banned {
             fence(node, because: "peer failed Pacemaker membership criteria")
         } else if terminationRequested(node) {
-            if member <= 0, online <= 0, join == "down" { return false }
+            if member <= 0, !isOnline, join == .down { return false }
             fence(node, because: "fencing was requested")
-        } else if element["expected"] == nil || element["expected"] == "down" {
-            if pendingTooLong(member: member, online: online) {
+        } else if recorded.expected == nil || recorded.expected == .down {
+            if pendingTooLong(member: member, isOnline: isOnline) {
                 fence(node, because: "peer pending timed out on joining the process group")
-            } else if member > 0 || online > 0 {
+            } else if member > 0 || isOnline {
                 placement[node].flags.formUnion([.standby, .pending])
             }
         } else if member <= 0 {
             fence(node, because: "peer is no longer part of the cluster", prioritized: true)
-        } else if online <= 0 {
+        } else if !isOnline {
             fence(node, because: "peer process is no longer available")
-        } else if join == "pending" || join == "down" {
+        } else if join == .pending || join == .down {
             placement[node].flags.formUnion([.standby, .pending])
-        } else if join != "member" {
+        } else if join != .member {
             fence(node, because: "peer was in an unknown state")
         }
         return member > 0
     }
 
-    private mutating func pendingTooLong(member: Int64, online: Int64) -> Bool {
+    private mutating func pendingTooLong(member: Int64, isOnline: Bool) -> Bool {
         let limit = state.options.nodePendingTimeout
-        guard limit > 0, member > 0, online <= 0 else { return false }
+        guard limit > 0, member > 0, !isOnline else { return false }
         let deadline = member + seconds(limit)
         if state.epoch >= deadline { return true }
         shared.recheck(at: deadline)
@@ -193,8 +170,8 @@ extension ClusterReader {
         }
     }
 
-    private mutating func readRemoteAttributes(_ node: NodeIndex, _ element: XMLElement) {
-        if (TextValue.leadingInteger(element["node_in_maintenance"]) ?? 0) > 0 {
+    private mutating func readRemoteAttributes(_ node: NodeIndex, _ recorded: RecordedNode) {
+        if recorded.isRemoteInMaintenance {
             placement[node].flags.insert(.remoteMaintenance)
         } else {
             placement[node].flags.remove(.remoteMaintenance)
@@ -203,7 +180,7 @@ extension ClusterReader {
             placement[node].flags.remove(.unclean)
             placement[node].flags.insert(.seen)
         }
-        addAttributes(element.child("transient_attributes"), to: node, overwriting: true)
+        addAttributes(recorded.attributes.element(), to: node, overwriting: true)
         if state.shutdownRequested(node) { placement[node].flags.insert(.shutdown) }
         applyNodeAttributes(node)
         if let connection = state.nodes[node].connection, !placement[connection].isManaged {
@@ -221,18 +198,18 @@ extension ClusterReader {
     /// Makes one pass over the nodes whose resource history has not been unpacked yet, and returns whether any history
     /// was unpacked. A guest or remote node is skipped until its connection is known to be active. If `includingAll` is
     /// true, no node is skipped.
-    private mutating func readHistories(_ status: XMLElement, includingAll: Bool) -> Bool {
+    private mutating func readHistories(includingAll: Bool) -> Bool {
         var any = false
-        for element in status.children where element.name == "node_state" {
-            guard element.id != nil, element["uname"] != nil, let node = node(of: element),
+        for recorded in state.status.nodes {
+            guard recorded.id != nil, recorded.name != nil, let node = node(of: recorded),
                 !placement[node].flags.contains(.historyRead), includingAll || canReadHistory(of: node)
             else { continue }
             if state.nodes[node].isRemoteKind {
                 determineRemoteNodeStatus(node)
-                readRemoteAttributes(node, element)
+                readRemoteAttributes(node, recorded)
             }
             placement[node].flags.insert(.historyRead)
-            readHistory(of: node, element)
+            readHistory(of: node, recorded)
             any = true
         }
         return any

@@ -4,11 +4,11 @@ import CIBReading
 import XMLTree
 
 extension ClusterReader {
-    /// Unpacks the `lrm` element of a node state, which holds the history of each resource on that node.
-    mutating func readHistory(of node: NodeIndex, _ nodeState: XMLElement) {
-        guard let list = nodeState.child("lrm")?.child("lrm_resources") else { return }
+    /// Unpacks the history of each resource on a node.
+    mutating func readHistory(of node: NodeIndex, _ recorded: RecordedNode) {
+        let list = recorded.resources
         var foundRemovedLaunched = false
-        for entry in list.children where entry.name == "lrm_resource" {
+        for entry in list {
             if let resource = readResourceHistory(entry, on: node),
                 state.resources[resource].flags.contains(.removedLaunched)
             {
@@ -18,9 +18,9 @@ extension ClusterReader {
         if foundRemovedLaunched { relinkRemovedLaunched(list) }
     }
 
-    private mutating func relinkRemovedLaunched(_ list: XMLElement) {
-        for entry in list.children where entry.name == "lrm_resource" {
-            guard let launcherID = entry["container"], let id = entry.id, let launcher = findResource(launcherID),
+    private mutating func relinkRemovedLaunched(_ list: RecordedResources) {
+        for entry in list {
+            guard let launcherID = entry.launcher, let id = entry.id, let launcher = findResource(launcherID),
                 let resource = findResource(id), state.resources[resource].launcher == nil,
                 state.resources[resource].flags.contains(.removedLaunched)
             else { continue }
@@ -29,10 +29,9 @@ extension ClusterReader {
         }
     }
 
-    private mutating func readResourceHistory(_ entry: XMLElement, on node: NodeIndex) -> ResourceIndex? {
+    private mutating func readResourceHistory(_ entry: RecordedResource, on node: NodeIndex) -> ResourceIndex? {
         guard let id = entry.id else { return nil }
-        // Start from reverse XML order. The sort is stable, so entries that compare equal stay in that order.
-        let history = sortedHistory(of: entry)
+        let history = entry.operations
         if history.isEmpty, !state.options.shutdownLock { return nil }
         let index: ResourceIndex
         if let known = resourceOfHistory(id, on: node) {
@@ -51,9 +50,9 @@ extension ClusterReader {
         // History that Pacemaker has written is read as Pacemaker reads it.
         reading.needsRecovery =
             placement[index].failureExpiration > 0
-            && unrecoveredFailure(in: history)?["crm-debug-origin"] == lockstepOrigin
+            && history.unrecoveredFailure?.isWrittenByLockstep == true
             && !state.input.options.matchesPacemaker
-        for element in history { readOperation(element, &reading) }
+        for operation in history { readOperation(operation, &reading) }
         noteDoubt(after: history, reading)
         keepRecurring(history, index, on: node)
         let wasFailed = placement[index].flags.contains(.failed)
@@ -64,7 +63,7 @@ extension ClusterReader {
         }
         // Only a node that runs a deleted resource has its parameters. Without them, a probe could find another service.
         let canBeProbed = !state.resources[index].isDeleted || state.resources[index].activeNodes.contains(node)
-        if entry[UnverifiedHistory.attribute] == "true", canBeProbed, state.resources[index].pendingNode != node {
+        if entry.isUnverified, canBeProbed, state.resources[index].pendingNode != node {
             state.resources[index].unverifiedNodes.insert(node)
         }
         if let role = state.targetRole(of: index),
@@ -76,12 +75,12 @@ extension ClusterReader {
         return index
     }
 
-    private mutating func readShutdownLock(_ entry: XMLElement, _ index: ResourceIndex, on node: NodeIndex) {
-        guard let since = HistoryEntry.time(entry, "shutdown-lock"), since != 0 else { return }
+    private mutating func readShutdownLock(_ entry: RecordedResource, _ index: ResourceIndex, on node: NodeIndex) {
+        guard let since = entry.shutdownLock, since != 0 else { return }
         let limit = state.options.shutdownLockLimit
         if limit > 0, state.epoch > since + seconds(limit) {
             // The lock has expired, so the resource may move, but the history of a pending start must not be cleared.
-            let isStarting = entry.children.contains { $0["operation"] == "start" && $0["op-status"] == "-1" }
+            let isStarting = entry.entries.contains { $0.name == "start" && $0.isPending }
             if state.input.options.matchesPacemaker || !isStarting {
                 state.requiredActions.append(.clearHistory(index, on: node))
             }
@@ -92,19 +91,16 @@ extension ClusterReader {
     }
 
     /// Records the active recurring operations, so that they are not scheduled again.
-    private mutating func keepRecurring(_ history: [XMLElement], _ index: ResourceIndex, on node: NodeIndex) {
+    private mutating func keepRecurring(_ history: OperationHistory, _ index: ResourceIndex, on node: NodeIndex) {
         guard placement[node].flags.contains(.online) else { return }
-        func interval(_ element: XMLElement) -> UInt32 {
-            UInt32(clamping: TextValue.leadingInteger(element["interval"]) ?? 0)
-        }
         // Most histories contain only a probe result.
-        guard history.contains(where: { interval($0) > 0 }) else { return }
-        let range = activeRange(history)
-        for (position, element) in history.enumerated() {
+        guard history.contains(where: \.isRecurring) else { return }
+        let range = history.activeRange
+        for (position, entry) in history.enumerated() {
             if range.start < range.stop, position <= range.stop { continue }
             if position < range.start { continue }
-            let interval = interval(element)
-            guard interval > 0, element["op-status"] != "-1", let name = element["operation"] else { continue }
+            let interval = entry.interval
+            guard interval > 0, !entry.isPending, let name = entry.name else { continue }
             let task = shared.task(named: name)
             state.requiredActions.append(.keepRecurring(index, task, interval: interval, on: node))
         }
@@ -143,9 +139,11 @@ extension ClusterReader {
         return found
     }
 
-    private mutating func addRemovedResource(_ id: String, _ entry: XMLElement, on node: NodeIndex) -> ResourceIndex? {
+    private mutating func addRemovedResource(_ id: String, _ entry: RecordedResource, on node: NodeIndex)
+        -> ResourceIndex?
+    {
         var element = XMLElement(
-            name: "primitive", attributes: entry.attributes, children: [], text: "", line: entry.line)
+            name: "primitive", attributes: entry.element.attributes, children: [], text: "", line: entry.element.line)
         element["id"] = id
         element.children = state.deleted.operations(of: baseName(id)).map { [$0] } ?? []
         guard let index = addResource(element, parent: nil, mayShareID: true) else { return nil }
@@ -154,7 +152,7 @@ extension ClusterReader {
             linkRemoteNode(index)
             placement[remote].flags.insert(.shutdown)
         }
-        if entry["container"] != nil { state.resources[index].flags.insert(.removedLaunched) }
+        if entry.launcher != nil { state.resources[index].flags.insert(.removedLaunched) }
         state.resources[index].flags.insert(.removed)
         placement.topLevel.append(index)
         if state.options.stopRemovedResources {

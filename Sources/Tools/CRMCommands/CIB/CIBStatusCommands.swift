@@ -1,6 +1,7 @@
 internal import APIClient
 internal import Basics
 internal import CIB
+internal import CIBReading
 internal import CRMSyntax
 package import CommandSession
 internal import ToolSupport
@@ -121,11 +122,11 @@ private func injectResult(_ session: Session, _ arguments: Arguments) throws {
     // Each candidate is INTERVAL@NODE.
     var candidates: Set<String> = []
     if let node, let interval { candidates = ["\(interval)@\(node)"] }
-    for state in document.status.children("node_state") where node == nil || state["uname"] == node {
-        for entry in state.child("lrm")?.firstDescendant(id: resource)?.children ?? [] {
-            guard entry["operation"] == action, let recorded = entry["interval"] else { continue }
+    for state in document.recordedNodes where node == nil || state.name == node {
+        for entry in state.resources.first(where: { $0.id == resource })?.entries ?? [] {
+            guard entry.name == action, let recorded = entry.intervalText else { continue }
             if interval.map({ $0 == recorded }) ?? (recorded != "0") {
-                candidates.insert("\(recorded)@\(state["uname"] ?? "")")
+                candidates.insert("\(recorded)@\(state.name ?? "")")
             }
         }
     }

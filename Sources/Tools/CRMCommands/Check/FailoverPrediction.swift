@@ -400,15 +400,17 @@ extension XMLElement {
     ///   - keepsQuorum: Whether the surviving nodes still have quorum.
     fileprivate mutating func lose(_ nodes: [String], controller: String?, keepsQuorum: Bool) {
         self["have-quorum"] = keepsQuorum ? "1" : "0"
-        if let state = child("status")?.children.first(where: { $0["uname"] == controller }) {
+        if let state = RecordedNode.all(inCIB: self).first(where: { $0.name == controller }) {
             self["dc-uuid"] = state.id
         }
-        withChild("status") { status in
-            for index in status.children.indices where nodes.contains(status.children[index]["uname"] ?? "") {
-                status.children[index]["in_ccm"] = "false"
-                status.children[index]["crmd"] = "offline"
-                status.children[index]["join"] = "down"
-                status.children[index].children.removeAll { $0.name == "transient_attributes" }
+        editStatus { status in
+            for name in nodes {
+                status.editNode(named: name) { node in
+                    node.isMember = false
+                    node.isOnline = false
+                    node.join = .down
+                    node.eraseAttributes()
+                }
             }
         }
     }

@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import Applications
 internal import CIB
+internal import CIBReading
 internal import CRMSyntax
 package import CommandSession
 internal import Fencing
@@ -231,10 +232,8 @@ private func changeTransientAttribute(_ session: Session, _ arguments: Arguments
         try session.impact.report([(name, words[2], nil)], in: draft)
         try session.connection().setAttribute(node: name, name: words[2], value: nil, lifetime: .reboot)
     case ("show", 2), ("show", 3):
-        let states = draft.base.status.children("node_state").filter { $0.id == node.id }
-        let pairs = states.flatMap { $0.children("transient_attributes") }.flatMap {
-            $0.values(in: "instance_attributes")
-        }
+        let attributes = node.id.flatMap(draft.base.recordedNode(id:))?.listedAttributes ?? RecordedAttributes()
+        let pairs = attributes.element().values(in: "instance_attributes")
         let chosen = words.count == 3 ? pairs.filter { $0.name == words[2] } : pairs
         guard words.count == 2 || !chosen.isEmpty else {
             throw CommandFailure.noSuchObject("\"\(words[2])\" is not set for \(name)")
@@ -278,8 +277,6 @@ package func removeNode(_ name: String, _ session: Session, isForced: Bool) thro
             advice: "To stop it and remove it from the cluster, run: \(session.programName) cluster remove \(name)")
     }
     var operations = [CIBOperation.delete(XMLElement("node", ["id": element.id]), in: .section(.nodes))]
-    if document.status.children("node_state").contains(where: { $0.id == element.id }) {
-        operations.append(.delete(XMLElement("node_state", ["id": element.id]), in: .section(.status)))
-    }
+    if let id = element.id, document.recordedNode(id: id) != nil { operations.append(.deleteNodeState(id)) }
     _ = try session.connection().change(operations, expecting: nil)
 }

@@ -1,10 +1,10 @@
 internal import Agents
 internal import CIB
+internal import CIBReading
 internal import CommandSession
 internal import Glibc
 internal import Linux
 internal import ToolSupport
-internal import XMLTree
 
 /// Runs the external agent of `crm_mon` for each completed resource operation and, optionally, each fencing action.
 ///
@@ -57,13 +57,13 @@ struct ExternalAgentRunner {
     mutating func notices(_ document: CIBDocument) -> [Notice] {
         var present: [String: String] = [:]
         var notices: [Notice] = []
-        for state in document.status.children("node_state") {
-            let node = state["uname"] ?? state.id ?? ""
-            for resource in state.child("lrm")?.child("lrm_resources")?.children("lrm_resource") ?? [] {
-                for record in resource.children("lrm_rsc_op") {
-                    guard let magic = record["transition-magic"] else { continue }
+        for state in document.recordedNodes {
+            let node = state.name ?? state.id ?? ""
+            for resource in state.resources {
+                for record in resource.entries {
+                    guard let magic = record.transitionMagic else { continue }
                     let key = "\(node) \(resource.id ?? "") \(record.id ?? "")"
-                    present[key] = magic + (record["call-id"] ?? "")
+                    present[key] = magic + (record.callText ?? "")
                     guard let operations, operations[key] != present[key] else { continue }
                     if let notice = Notice(record, node: node) { notices.append(notice) }
                 }
@@ -89,17 +89,17 @@ struct ExternalAgentRunner {
 }
 
 extension ExternalAgentRunner.Notice {
-    /// Creates a notice from an `lrm_rsc_op` element. Returns `nil` for a pending operation, and for one that found the
+    /// Creates a notice from a history entry. Returns `nil` for a pending operation, and for one that found the
     /// resource stopped as expected.
-    init?(_ record: XMLElement, node: String) {
-        let judgement = OperationEvaluation(recorded: record)
-        guard judgement.status != .pending, let name = OperationName(record["operation_key"] ?? record.id ?? "") else {
+    init?(_ record: RecordedOperation, node: String) {
+        let judgement = record.evaluation
+        guard judgement.status != .pending, let name = OperationName(record.key ?? record.id ?? "") else {
             return nil
         }
         let isExpected = judgement.status == .done && judgement.code == judgement.expected
         if isExpected, judgement.code == .notRunning { return nil }
         self.init(
-            node: record["on_node"] ?? node, resource: name.resource, task: name.task,
+            node: record.node ?? node, resource: name.resource, task: name.task,
             words: isExpected ? "OK" : judgement.status == .done ? "\(judgement.code)" : "\(judgement.status)",
             code: Int(judgement.code.rawValue), expected: Int(judgement.expected.rawValue),
             status: Int(judgement.status.rawValue))

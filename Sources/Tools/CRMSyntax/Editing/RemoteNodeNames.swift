@@ -1,5 +1,6 @@
 internal import Basics
 internal import CIB
+internal import CIBReading
 internal import ToolSupport
 package import XMLTree
 
@@ -19,8 +20,7 @@ package func remoteNodeNames(in elements: [XMLElement]) -> [String] {
                 let agent = [part["class"], part["provider"], part["type"]].map { $0?.lowercased() }
                 name = agent == ["ocf", "pacemaker", "remote"] ? part.id : nil
             case "nvpair": name = part["name"] == "remote-node" ? part["value"] : nil
-            case "node_state": name = part["remote_node"] == "true" ? part.id : nil
-            default: name = nil
+            default: name = RecordedNode(part).flatMap { $0.isRemote ? $0.id : nil }
             }
             if let name { names.append(name) }
         }

@@ -1,5 +1,6 @@
 package import APIMessages
 package import CIB
+internal import CIBReading
 package import NetworkConditions
 package import NodeTasks
 package import ToolSupport
@@ -106,7 +107,7 @@ extension ClusterConnection {
     /// Returns the `node_state` elements of the CIB, which hold all transient attributes when there is no running
     /// cluster.
     package func transientAttributes() throws(CommandFailure) -> [XMLElement] {
-        try query(xpath: "/cib/status/node_state")
+        try query(xpath: StatusPath.nodes)
     }
 }
 

@@ -2,6 +2,7 @@ internal import APIClient
 package import APIMessages
 internal import Basics
 package import CIB
+internal import CIBReading
 internal import CorosyncConf
 internal import Glibc
 package import ToolSupport
@@ -96,8 +97,8 @@ package final class FileConnection: ClusterConnection {
         if attribute.isPrivate || [.delay, .refresh].contains(attribute.part) { return }
         if attribute.isUtilization { throw notRunning("setting transient utilization") }
         let node = attribute.node
-        let state = try query(xpath: "/cib/status/node_state").first {
-            NodeName(node).matches($0["uname"]) || $0.id == node
+        let state = try RecordedNode.all(inCIB: root()).first {
+            NodeName(node).matches($0.name) || $0.id == node
         }
         let entry = try query(xpath: "/cib/configuration/nodes/node").first {
             NodeName(node).matches($0["uname"]) || $0.id == node
@@ -105,10 +106,10 @@ package final class FileConnection: ClusterConnection {
         guard attribute.lifetime == .reboot, let id = state?.id ?? entry?.id else {
             throw .noSuchObject("node \"\(node)\" is not in \(path)")
         }
-        let known = XMLElement("node_state", ["id": id, "uname": state?["uname"] ?? entry?["uname"]])
+        let known = RecordedNode(id: id, name: state?.name ?? entry?["uname"])
         _ = try change(
             [
-                .modify(known, in: .section(.status), allowsCreation: true),
+                .update(node: known, allowsCreation: true),
                 .transientAttribute(attribute.name, attribute.value, ofNode: id),
             ], expecting: nil)
     }

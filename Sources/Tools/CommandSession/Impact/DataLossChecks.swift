@@ -175,7 +175,7 @@ extension CIBDocument {
     func setting(_ attributes: [(node: String, name: String, value: String?)]) -> CIBDocument {
         let origin = CIBOrigin(node: "", client: "", user: "", seconds: 0)
         return attributes.reduce(self) { document, attribute in
-            guard let id = status.children("node_state").first(where: { $0["uname"] == attribute.node })?.id else {
+            guard let id = recordedNodes.first(where: { $0.name == attribute.node })?.id else {
                 return document
             }
             let operation = CIBOperation.transientAttribute(attribute.name, attribute.value, ofNode: id)

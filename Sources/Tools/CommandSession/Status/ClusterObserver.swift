@@ -1,6 +1,7 @@
 internal import APIMessages
 package import Basics
 package import CIB
+internal import CIBReading
 package import Scheduler
 package import ToolSupport
 package import XMLTree
@@ -64,10 +65,8 @@ package struct ClusterObserver {
     package func normalizedCIB(of document: CIBDocument) -> XMLElement {
         var root = NormalizedConfiguration(document).snapshot(of: document)
         // Only the age of a failure depends on the clocks, and most calls can do without asking the daemon.
-        let hasFailures = document.status.children.contains { state in
-            (state.child("transient_attributes")?.children ?? []).contains { set in
-                set.children.contains { $0["name"].flatMap(FailureAttribute.parse) != nil }
-            }
+        let hasFailures = document.recordedNodes.contains { node in
+            node.attributes.contains { FailureAttribute.parse($0.name) != nil }
         }
         if hasFailures, let activity = try? session.connection().activity() {
             HistoryClocks(activity.clockDifferences).align(&root)

@@ -1,5 +1,6 @@
 internal import APIMessages
 internal import Basics
+internal import CIBReading
 package import CRMSyntax
 package import ToolSupport
 internal import XMLTree
@@ -60,7 +61,7 @@ package struct NodeLookup {
             return node
         }
         let places = try session.connection().query(
-            xpath: "/cib/configuration/resources | /cib/status/node_state[@remote_node='true']")
+            xpath: "/cib/configuration/resources | " + StatusPath.remoteNodes)
         if let name = remoteNodeNames(in: places).first(where: NodeName(name).matches) {
             return NodeElement(XMLElement("node", ["id": name, "type": "remote", "uname": name]))
         }
@@ -74,13 +75,11 @@ package struct NodeLookup {
 
     /// Returns all transient attributes, including deleted ones.
     package func knownAttributes() throws(CommandFailure) -> [TransientAttribute] {
-        try session.connection().transientAttributes().flatMap { state in
-            state.children("transient_attributes").flatMap(\.children).flatMap { set in
-                set.children("nvpair").map { pair in
-                    TransientAttribute(
-                        node: state["uname"] ?? "", name: pair["name"] ?? "", value: pair["value"] ?? "", id: pair.id,
-                        isRemoved: pair["value"] == nil, isUtilization: set.name == "utilization")
-                }
+        try session.connection().transientAttributes().compactMap(RecordedNode.init).flatMap { node in
+            node.listedAttributes.map {
+                TransientAttribute(
+                    node: node.name ?? "", name: $0.name, value: $0.value ?? "", id: $0.id, isRemoved: $0.value == nil,
+                    isUtilization: $0.isUtilization)
             }
         }
     }

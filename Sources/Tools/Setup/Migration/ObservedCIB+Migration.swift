@@ -101,11 +101,7 @@ extension ObservedCIB {
     /// remote node that has none, as at startup.
     var stoppedRemoteNodes: [XMLElement] {
         let names = status.nodes.filter { $0.isRemote && !$0.isOnline && !$0.isUnclean }.map(\.name)
-        return document.status.children("node_state").filter { names.contains($0["uname"] ?? "") }.map {
-            var state = $0
-            state.children = []
-            return state
-        }
+        return document.recordedNodes.filter { names.contains($0.name ?? "") }.map(\.membership.element)
     }
 
     /// Returns the whole CIB with new values for options that it already has.

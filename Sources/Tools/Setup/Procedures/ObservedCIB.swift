@@ -37,13 +37,12 @@ struct ObservedCIB {
     /// - Parameter rebooted: The IDs of nodes whose attributes are no longer valid.
     func transientAttributes(except rebooted: Set<String>) -> [(node: String, name: String, value: String)] {
         members.filter { !rebooted.contains($0.id) }.flatMap { node in
-            let state = document.status.children("node_state").first { $0.id == node.id }
-            let sets = state?.child("transient_attributes")?.children("instance_attributes") ?? []
-            return sets.flatMap(\.children).compactMap { pair -> (node: String, name: String, value: String)? in
-                guard let name = pair["name"], let value = pair["value"], !value.isEmpty,
-                    !["#feature-set", "shutdown", "terminate"].contains(name)
+            let attributes = document.recordedNode(id: node.id)?.attributes ?? RecordedAttributes()
+            return attributes.compactMap { each -> (node: String, name: String, value: String)? in
+                guard !each.isUtilization, let value = each.value, !value.isEmpty,
+                    !["#feature-set", "shutdown", "terminate"].contains(each.name)
                 else { return nil }
-                return (node.name, name, value)
+                return (node.name, each.name, value)
             }
         }
     }

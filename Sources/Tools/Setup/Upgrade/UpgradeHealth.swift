@@ -2,10 +2,10 @@ internal import APIMessages
 internal import Agents
 internal import Basics
 internal import CIB
+internal import CIBReading
 internal import CommandSession
 internal import Scheduler
 internal import ToolSupport
-internal import XMLTree
 
 /// Decides from one observation of the cluster whether a rolling upgrade may continue.
 struct UpgradeHealth {
@@ -77,9 +77,7 @@ struct UpgradeHealth {
         // Fence devices count too: the cluster would fence a node on which one is still recorded as active.
         if isOnline(node) || original.instances(on: node).isEmpty { return true }
         guard let id = cib.members.first(where: { $0.name == node })?.id else { return true }
-        return cib.document.status.children("node_state").contains {
-            $0.id == id && $0["crm-debug-origin"] == "fencing_confirmed"
-        }
+        return cib.document.recordedNode(id: id)?.origin == .fenced
     }
 }
 

@@ -1,5 +1,5 @@
+internal import CIBReading
 internal import Scheduler
-internal import XMLTree
 
 /// An operation result, as recorded in a resource's history.
 struct HistoryRecord: Sendable {
@@ -19,11 +19,11 @@ struct HistoryRecord: Sendable {
     var time: Int64
     var featureSet: String
 
-    /// Writes the record into an `lrm_resource`.
-    func record(in history: inout XMLElement) {
+    /// Writes the record into a resource's history.
+    func record(in history: inout RecordedResource) {
         let task = task == "reload" || task == "reload-agent" ? "start" : task
         let key = "\(resource)_\(task)_\(interval)"
-        let last = history.children.compactMap { $0["call-id"].flatMap { Int32($0) } }.reduce(0, max)
+        let last = max(history.lastCall, 0)
         let callID = min(last, .max - 1) + 1
         let isNotification = task == "notify"
         let hasFailed = !isNotification && status != targetStatus
@@ -40,7 +40,7 @@ struct HistoryRecord: Sendable {
             ids = [interval > 0 ? key : "\(resource)_last_0"]
         }
         for id in ids {
-            history.withChild("lrm_rsc_op", id: id) { entry in
+            history.editEntry(id) { entry in
                 write(
                     to: &entry, key: key, task: task, callID: callID, exit: isNotification ? 0 : status,
                     reason: hasFailed && !isMigration ? reason : "")
@@ -49,33 +49,26 @@ struct HistoryRecord: Sendable {
     }
 
     private func write(
-        to entry: inout XMLElement, key: String, task: String, callID: Int32, exit: Int32, reason: String
+        to entry: inout RecordedOperation, key: String, task: String, callID: Int32, exit: Int32, reason: String
     ) {
         let transition = "\(callID):-1:\(targetStatus):xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx"
-        entry["operation_key"] = key
-        entry["operation"] = task
-        entry["crm-debug-origin"] = "crm_simulate"
-        entry["crm_feature_set"] = featureSet
-        entry["transition-key"] = transition
-        entry["transition-magic"] = "0:\(exit);\(transition)"
-        entry["exit-reason"] = reason
-        entry["on_node"] = node
-        entry["call-id"] = String(callID)
-        entry["rc-code"] = String(exit)
-        entry["op-status"] = "0"
-        entry["interval"] = String(interval)
-        entry["last-rc-change"] = String(time)
-        entry["exec-time"] = "0"
-        entry["queue-time"] = "0"
-        if task == "migrate_to" || task == "migrate_from" {
-            entry["migrate_source"] = attributes?["CRM_meta_migrate_source"]
-            entry["migrate_target"] = attributes?["CRM_meta_migrate_target"]
+        entry.write([
+            "operation_key": key, "operation": task, "crm-debug-origin": "crm_simulate", "crm_feature_set": featureSet,
+            "transition-key": transition, "transition-magic": "0:\(exit);\(transition)", "exit-reason": reason,
+            "on_node": node, "call-id": String(callID), "rc-code": String(exit), "op-status": "0",
+            "interval": String(interval), "last-rc-change": String(time), "exec-time": "0", "queue-time": "0",
+        ])
+        if entry.isMigrationStep {
+            entry.write([
+                "migrate_source": attributes?["CRM_meta_migrate_source"],
+                "migrate_target": attributes?["CRM_meta_migrate_target"],
+            ])
         }
-        guard let digest = attributes.map(OperationDigest.of(attributes:)), digest != entry["op-digest"] else { return }
-        entry["op-digest"] = digest
+        guard let digest = attributes.map(OperationDigest.of(attributes:)), digest != entry.digest else { return }
         // The digests of an earlier operation's parameters would make every later run plan a restart.
-        for name in ["op-force-restart", "op-restart-digest", "op-secure-params", "op-secure-digest"] {
-            entry[name] = nil
-        }
+        entry.write([
+            "op-digest": digest, "op-force-restart": nil, "op-restart-digest": nil, "op-secure-params": nil,
+            "op-secure-digest": nil,
+        ])
     }
 }

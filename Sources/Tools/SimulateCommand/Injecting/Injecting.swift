@@ -1,3 +1,4 @@
+internal import CIBReading
 internal import Scheduler
 internal import ToolSupport
 internal import XMLTree
@@ -103,7 +104,7 @@ extension SimulatedCIB {
         )
         try announce(counter, on: operation.node, to: &output)
         guard let standard = agent.standard, let type = agent.type else {
-            let id = nodeStates(operation.node).first?.id ?? operation.node
+            let id = recordedNode(named: operation.node)?.id ?? operation.node
             output.problem(
                 "Resource \(operation.resource) not found in the status section of \(id)."
                     + "  Please supply the class and type to continue")

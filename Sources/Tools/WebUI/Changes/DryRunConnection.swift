@@ -1,5 +1,6 @@
 internal import APIMessages
 internal import CIB
+internal import CIBReading
 internal import CommandSession
 internal import PostgreSQLAgent
 internal import ToolSupport
@@ -58,7 +59,7 @@ final class DryRunConnection: ClusterConnection {
         switch request {
         case .cleanup(let resource, _), .refresh(let resource, _): try checkCleanup(of: resource)
         case .setAttribute(let attribute):
-            guard let id = whole.status.children("node_state").first(where: { $0["uname"] == attribute.node })?.id
+            guard let id = whole.recordedNodes.first(where: { $0.name == attribute.node })?.id
             else { return }
             _ = try change([.transientAttribute(attribute.name, attribute.value, ofNode: id)], expecting: nil)
         default: throw Self.unsupportedInDryRun
@@ -66,10 +67,9 @@ final class DryRunConnection: ClusterConnection {
     }
 
     private func checkCleanup(of resource: String?) throws(CommandFailure) {
-        let places = resource.map { "[@id='\($0)' or starts-with(@id, '\($0):')]" } ?? ""
+        guard let path = StatusPath.histories(ofInstancesOf: resource) else { return }
         let before = whole
-        _ = try change(
-            [.deleteMatching(xpath: "/cib/status/node_state/lrm//lrm_resource\(places)", all: true)], expecting: nil)
+        _ = try change([.deleteMatching(xpath: path, all: true)], expecting: nil)
         // After a cleanup, the cluster probes the resource at once and finds it in its current state.
         whole = before
     }

@@ -32,10 +32,9 @@ struct NodeView {
         version = ["admin_epoch", "epoch", "num_updates"].map { root[$0] ?? "" }.joined(separator: ".")
         committed = ConfigurationReader(root.child("configuration") ?? XMLElement("configuration"), in: root)
         reader = proposal.map { ConfigurationReader($0, in: root) } ?? committed
-        let state = root.child("status")?.children.first { $0["uname"] == name }
-        active = Set(RecordedResource.active(in: state).map { baseName($0.id) })
-        let recorded = state?.child("lrm")?.child("lrm_resources")?.children.compactMap(\.id) ?? []
-        instances = Dictionary(grouping: recorded) { baseName($0) }
+        let state = RecordedNode.all(inCIB: root).first { $0.name == name }
+        active = Set(state?.activeResources.map { baseName($0.id) } ?? [])
+        instances = Dictionary(grouping: state?.resources.ids ?? []) { baseName($0) }
     }
 
     func parameters(of primitive: ConfiguredPrimitive) -> [String: String] {

@@ -1,6 +1,5 @@
 import Agents
 import Testing
-import XMLTree
 
 @Suite struct OperationEvaluationTests {
     private func evaluate(
@@ -30,17 +29,6 @@ import XMLTree
     @Test func pendingOrCancelledOperationIsNotAnUnexpectedResult() {
         #expect(!evaluate(.unknown, .pending).isUnexpected && !evaluate(.unknown, .cancelled).isUnexpected)
         #expect(evaluate(.ok, .notInstalled).isFailure)
-    }
-
-    @Test(arguments: [
-        ("rc-code='190' op-status='0' interval='1000'", false), ("rc-code='7' op-status='0' interval='1000'", true),
-        ("rc-code='0' op-status='2' interval='1000'", true), ("rc-code='193' op-status='-1' interval='1000'", false),
-        ("rc-code='0' op-status='0' interval='0'", false), ("rc-code='x' op-status='y'", true), ("", false),
-    ])
-    func historyEntryIsClassifiedAsFailureByItsStatusAndExitCode(attributes: String, isFailure: Bool) throws {
-        let entry = try XMLElement(
-            parsing: "<lrm_rsc_op operation='monitor' transition-key='1:2:0:uuid' \(attributes)/>")
-        #expect(OperationEvaluation(recorded: entry).isFailure == isFailure)
     }
 
     @Test func malformedTransitionKeyYieldsNoExpectedExitCode() {

@@ -1,5 +1,6 @@
 import Agents
 import Basics
+import CIBReading
 import Executor
 import Testing
 import XMLTree
@@ -15,7 +16,7 @@ extension ExecutorHarness {
 
     /// The operation and the exit code of each entry that the node would report.
     fileprivate var reported: [String] {
-        executor.inventory.history { _ in nil }.flatMap(\.children).map {
+        executor.inventory.history { _ in nil }.flatMap(\.element.children).map {
             "\($0["operation"] ?? "") \($0["rc-code"] ?? "")"
         }
     }

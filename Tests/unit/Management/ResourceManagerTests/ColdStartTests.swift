@@ -1,6 +1,7 @@
 import APIMessages
 import Basics
 import CIB
+import CIBReading
 import Testing
 import XMLTree
 
@@ -124,7 +125,7 @@ import XMLTree
         cluster.run(.milliseconds(100))
         #expect(names(1) == ["n1", "n2", "n3"] && names(2) == ["n1", "n2", "n3"])
         // It would otherwise be fenced before it has had time to start.
-        #expect(cluster[2].document.nodeState(of: NodeID(3))?["expected"] == "down")
+        #expect(cluster[2].document.nodeState(of: NodeID(3))?.expected == .down)
         // A removed node's entry stays until the administrator deletes it, and is then not recreated.
         for node in 1...2 { cluster.give(node, .nodesConfigured(Array(nodes.prefix(2)))) }
         #expect(cluster.nodes[0].reports.contains { $0.contains("crm node delete n3") })

@@ -343,7 +343,7 @@ import XMLTree
         let onward = wish.map { ["n3 vm migrate_to", "\($0) vm migrate_from", "n3 vm stop"] } ?? []
         #expect(changes(cluster) == ["n1 vm migrate_to", "n3 vm migrate_from", "n1 vm stop"] + onward)
         #expect(
-            cluster[2].document.history(of: "vm", on: NodeID(1))?.children.contains { $0["operation"] == "migrate_to" }
+            cluster[2].document.history(of: "vm", on: NodeID(1))?.entries.contains { $0.name == "migrate_to" }
                 == false)
     }
 

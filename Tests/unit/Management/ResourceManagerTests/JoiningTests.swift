@@ -2,6 +2,7 @@ import APIMessages
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Replication
 import Testing
 import XMLTree
@@ -89,7 +90,7 @@ import XMLTree
         let cluster = try cluster()
         absence.happen(to: cluster)
         #expect(cluster.operations.filter { $0.contains("web") } == ["n1 web monitor"])
-        #expect(cluster[2].document.history(of: "web", on: NodeID(1))?["unverified"] == "false")
+        #expect(cluster[2].document.history(of: "web", on: NodeID(1))?.element["unverified"] == "false")
         let version = cluster[2].document.version
         cluster.run(.seconds(1000))
         #expect(cluster[2].document.version == version, "an idle cluster writes nothing")
@@ -260,9 +261,9 @@ import XMLTree
         cluster.run(.seconds(15))
         absence.happen(to: cluster) { if isCleanedUp { cluster.request(2, .cleanup(resource: "web", node: nil)) } }
         let count = cluster[2].document.transientAttribute("fail-count-web#monitor_10000", of: NodeID(1))
-        let record = cluster[2].document.history(of: "web", on: NodeID(1))?.firstDescendant(id: "web_last_failure_0")
+        let record = cluster[2].document.history(of: "web", on: NodeID(1))?.lastFailure
         #expect(count == (isCleanedUp ? nil : "1"))
-        #expect((record?["rc-code"] == "7") != isCleanedUp)
+        #expect((record?.codeText == "7") != isCleanedUp)
         #expect(changes(cluster) == ["n1 web stop", "n1 web start"])
     }
 
@@ -273,7 +274,7 @@ import XMLTree
         cluster.isLost = { node, payload in node == 1 && String(decoding: payload, as: UTF8.self).contains("unverified")
         }
         Absence.partition.happen(to: cluster) { replaceWeb(with: Self.service("shop"), in: cluster) }
-        #expect(cluster[2].document.nodeState(of: NodeID(1))?["join"] == "pending")
+        #expect(cluster[2].document.nodeState(of: NodeID(1))?.join == .pending)
         let count = cluster.scheduleCount
         cluster.fenceBehavior = { _ in (0, .milliseconds(20)) }
         cluster.run(.seconds(30))

@@ -27,7 +27,7 @@ package struct ConfigurationReview {
         hasQuorum = root["have-quorum"].flatMap { Bool(flagText: $0) } ?? false
         nodeCount = configuration.child("nodes")?.children("node").count ?? 0
         index = ConfigurationIndex(configuration)
-        let recorded = Self.recorded(in: status)
+        let recorded = RecordedNode.all(inCIB: root).flatMap(\.resources.ids)
         membersWithoutHistory = status == nil ? [] : Self.members(in: configuration).subtracting(recorded)
         reader = ConfigurationReader(configuration)
         options = reader.pairs(of: configuration.child("crm_config"), in: "cluster_property_set")
@@ -42,12 +42,6 @@ package struct ConfigurationReview {
             }
         }
         return members
-    }
-
-    private static func recorded(in status: XMLElement?) -> [String] {
-        (status?.children("node_state") ?? []).flatMap { state in
-            state.child("lrm")?.child("lrm_resources")?.children.compactMap(\.id) ?? []
-        }
     }
 
     /// Runs all checks and returns the problems found.

@@ -1,5 +1,6 @@
 internal import Agents
 internal import Basics
+internal import CIBReading
 internal import XMLTree
 
 extension ConfigurationReview {
@@ -8,46 +9,39 @@ extension ConfigurationReview {
         let configured = configuration.child("nodes")?.children("node") ?? []
         let (nodes, ids) = (Set(configured.compactMap { $0["uname"] }), Set(configured.compactMap(\.id)))
         let bundles = configuration.child("resources")?.children("bundle").compactMap(\.id) ?? []
-        for state in status.children("node_state") {
-            let name = state["uname"] ?? state.id ?? ""
+        for state in status.children.compactMap(RecordedNode.init) {
+            let name = state.name ?? state.id ?? ""
             let isKnown =
                 nodes.contains(name) || state.id.map(ids.contains) ?? false || index.nodeNames.contains(NodeName(name))
-                || state["remote_node"] != nil
+                || state.isRemote
             guard isKnown else {
                 warn(
                     "unpack_node_state",
-                    "Ignoring recorded node state for '\(name)' because it is no longer in the configuration", state)
+                    "Ignoring recorded node state for '\(name)' because it is no longer in the configuration",
+                    state.element)
                 continue
             }
-            for history in state.child("lrm")?.child("lrm_resources")?.children("lrm_resource") ?? [] {
+            for history in state.resources {
                 reviewHistory(history, on: name, bundles)
             }
         }
     }
 
     /// Reports an orphaned resource that is still active.
-    private mutating func reviewHistory(_ history: XMLElement, on node: String, _ bundles: [String]) {
-        let id = history.id ?? ""
+    private mutating func reviewHistory(_ history: RecordedResource, on node: String, _ bundles: [String]) {
+        guard let id = history.id else { return }
         let base = baseName(id)
         guard !index.isResource(base), !index.nodeNames.contains(NodeName(base)),
-            !bundles.contains(where: { base.hasPrefix($0 + "-") }), Self.isActive(history)
+            !bundles.contains(where: { base.hasPrefix($0 + "-") }), history.operations.mayBeActive
         else { return }
         if flag("stop-orphan-resources") == false {
             warn(
                 "process_rsc_state",
                 "Resource '\(id)' must be stopped manually on \(node) because cluster is configured not to stop active orphans",
-                history)
+                history.element)
         } else {
-            warn("process_rsc_state", "Detected active orphan \(id) running on \(node)", history)
+            warn("process_rsc_state", "Detected active orphan \(id) running on \(node)", history.element)
         }
     }
 
-    /// Whether the latest recorded results show the resource as active.
-    private static func isActive(_ history: XMLElement) -> Bool {
-        func lastCall(_ matches: (XMLElement) -> Bool) -> Int {
-            history.children("lrm_rsc_op").filter(matches).compactMap { $0["call-id"].flatMap { Int($0) } }.max() ?? -1
-        }
-        let started = lastCall { $0["operation"] != "stop" && ["0", "8"].contains($0["rc-code"]) }
-        return started > lastCall { $0["operation"] == "stop" && $0["rc-code"] == "0" || $0["rc-code"] == "7" }
-    }
 }

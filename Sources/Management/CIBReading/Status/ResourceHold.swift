@@ -1,5 +1,3 @@
-package import XMLTree
-
 /// What a node's inventory knows about a resource after an operation, whatever the agent has answered.
 ///
 /// Each history entry that a Lockstep executor writes has it as the attribute `hold`. Entries of Pacemaker and of
@@ -31,24 +29,4 @@ package enum ResourceHold: String, Sendable {
 
     /// Whether the resource is not known to run, but needs a stop nevertheless.
     package var isInDoubt: Bool { self == .suspected || self == .unseen }
-}
-
-/// The attribute of a history entry that identifies a live migration. The source's `migrate_to` has it, and so has all
-/// that the target records from then on. Entries of Pacemaker and of release 1.0.0 have none.
-package let migrationAttribute = "migration"
-
-/// The attribute of a failed monitor's `lrm_rsc_op` that has the milliseconds since the resource was last known to work.
-package let sinceLastWorkedAttribute = "since-last-worked"
-
-extension XMLElement {
-    /// The `ResourceHold` of an `lrm_rsc_op`. Another writer that reuses the entry leaves the attribute behind.
-    package var hold: ResourceHold? {
-        self[ResourceHold.attribute].flatMap { self["crm-debug-origin"] == lockstepOrigin ? .init(rawValue: $0) : nil }
-    }
-
-    /// Whether an `lrm_rsc_op` is a successful step of a migration, which ends with the next successful stop.
-    package var isFinishedMigrationStep: Bool {
-        self[migrationAttribute] != nil && ["migrate_to", "migrate_from"].contains(self["operation"])
-            && self["op-status"] == "0" && self["rc-code"] == "0"
-    }
 }
