@@ -1,7 +1,7 @@
 package import CIBReading
 internal import XMLTree
 
-/// Questions about the status section. They use the document's `SiblingIndex`, so nothing is indexed again after a change.
+/// Questions about the status section. They use the `SiblingIndex`, so nothing is indexed again after a change.
 extension CIBDocument {
     /// In document order.
     package var recordedNodes: [RecordedNode] { RecordedNode.all(inCIB: root) }

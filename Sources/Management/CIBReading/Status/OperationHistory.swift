@@ -9,12 +9,14 @@ package struct OperationHistory: RandomAccessCollection, Sendable {
 
     /// Entries that cannot be told apart end up in reverse order, as in Pacemaker.
     package init(_ entries: [RecordedOperation] = []) {
-        self.entries = entries.reversed().mergeSorted(by: RecordedOperation.compare)
+        // Most histories have only the result of a probe.
+        self.entries = entries.count < 2 ? entries : entries.reversed().mergeSorted(by: RecordedOperation.compare)
     }
 
     package var startIndex: Int { 0 }
     package var endIndex: Int { entries.count }
     package subscript(position: Int) -> RecordedOperation { entries[position] }
+    package func makeIterator() -> [RecordedOperation].Iterator { entries.makeIterator() }
 
     /// Returns the history as if some entries had not been recorded.
     package func ignoring(where isIgnored: (RecordedOperation) -> Bool) -> OperationHistory {
@@ -134,6 +136,7 @@ package struct OperationHistory: RandomAccessCollection, Sendable {
     /// The entries from the last start on. There are none if the resource was stopped afterwards.
     package var sinceStart: [RecordedOperation] {
         let range = activeRange
-        return range.start < range.stop ? [] : Array(entries.dropFirst(Swift.max(0, range.start)))
+        if range.start < range.stop { return [] }
+        return range.start > 0 ? Array(entries[range.start...]) : entries
     }
 }

@@ -191,7 +191,8 @@ extension RecordedOperation {
 
     /// Compares two entries chronologically. The result is negative if the first is older.
     static func compare(_ a: RecordedOperation, _ b: RecordedOperation) -> Int {
-        let isSameNode = a.node == b.node || a.node?.lowercased() == b.node?.lowercased()
+        let node = a.node
+        let isSameNode = node == b.node || node?.lowercased() == b.node?.lowercased()
         if isSameNode, a.id == b.id { return 0 }
         let first = a.call ?? -1
         let second = b.call ?? -1

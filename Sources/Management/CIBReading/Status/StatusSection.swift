@@ -22,6 +22,14 @@ package struct StatusSection: Sendable {
             first[id] = earlier
             repeated.insert(id)
         }
+
+        /// Returns the position of the first of these IDs that occurs exactly once.
+        func only(among ids: [String]) -> Int? {
+            for id in ids {
+                if let position = first[id], !repeated.contains(id) { return position }
+            }
+            return nil
+        }
     }
 
     package private(set) var element: XMLElement
@@ -56,23 +64,23 @@ package struct StatusSection: Sendable {
     package func node(id: String) -> RecordedNode? { byID[id].flatMap(node(at:)) }
 
     /// Returns the first node whose name is spelled exactly like this.
-    package func node(named name: String) -> RecordedNode? { positions(spelled: name).first.flatMap(node(at:)) }
+    package func node(named name: String) -> RecordedNode? { position(of: name).flatMap(node(at:)) }
 
     /// Returns the nodes with this name in any case. Only a damaged CIB has several.
     package func nodes(named name: String) -> [RecordedNode] { byName[NodeName(name)]?.compactMap(node(at:)) ?? [] }
 
     package func history(of resource: String, onNodeNamed name: String) -> RecordedResource? {
-        for position in positions(spelled: name) {
-            if let place = histories[position]?.first[resource] { return node(at: position)?.resources[place] }
+        for position in byName[NodeName(name)] ?? [] {
+            guard let place = histories[position]?.first[resource], let node = node(at: position), node.name == name
+            else { continue }
+            return node.resources[place]
         }
         return nil
     }
 
     private func node(at position: Int) -> RecordedNode? { RecordedNode(element.children[position]) }
 
-    private func positions(spelled name: String) -> [Int] {
-        byName[NodeName(name)]?.filter { node(at: $0)?.name == name } ?? []
-    }
+    private func position(of name: String) -> Int? { byName[NodeName(name)]?.first { node(at: $0)?.name == name } }
 
     // MARK: - Edits
 
@@ -92,7 +100,7 @@ package struct StatusSection: Sendable {
 
     /// Edits the node that `node(named:)` returns, if there is one.
     package mutating func editNode(named name: String, _ edit: (inout RecordedNode) -> Void) {
-        if let position = positions(spelled: name).first { editNode(at: position, edit) }
+        if let position = position(of: name) { editNode(at: position, edit) }
     }
 
     private mutating func editNode(at position: Int, _ edit: (inout RecordedNode) -> Void) {
@@ -119,9 +127,8 @@ package struct StatusSection: Sendable {
         among ids: [String], onNodeNamed name: String, orAdd new: @autoclosure () -> RecordedResource,
         _ edit: (inout RecordedResource) -> Void
     ) {
-        guard let position = positions(spelled: name).first, var node = node(at: position) else { return }
-        let unique = ids.filter { histories[position]?.repeated.contains($0) == false }
-        let known = unique.compactMap { histories[position]?.first[$0] }.first
+        guard let position = position(of: name), var node = node(at: position) else { return }
+        let known = histories[position]?.only(among: ids)
         let added = known == nil ? new() : nil
         let place = known ?? node.resources.count
         histories[position]?.add(added?.id, at: place)

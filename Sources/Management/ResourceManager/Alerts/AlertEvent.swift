@@ -31,9 +31,8 @@ extension AlertEvent {
         }
         let report = ActionReport(
             node: place.member, remote: place.remote, transitionKey: last.transitionKey ?? "", key: key,
-            status: .cancelled, code: last.code,
-            expectedCode: last.expectedCode ?? .ok, exitReason: "", ignoresFailure: false,
-            isCancellation: true)
+            status: .cancelled, code: last.code, expectedCode: last.expectedCode ?? .ok, exitReason: "",
+            ignoresFailure: false, isCancellation: true)
         self = .operation(report, took: .zero, node: cluster.name(of: place))
     }
 

@@ -56,8 +56,8 @@ struct ResourceCleanup {
     /// Returns the CIB operations that clear a resource on a node, including its fail counts.
     func changes(for place: Place) -> [CIBOperation] {
         let failCounts = Self.clearFailCounts(of: place.resource, node: place.node, in: document)
-        // A fail count without a recorded failure was set by hand, so no new probe is needed.
         let history = document.history(of: place.resource, on: place.node)
+        // A fail count without a recorded failure was set by hand, so no new probe is needed.
         if onlyFailed, history?.entries.contains(where: \.isFailure) != true { return failCounts }
         if Self.isReplacedByItsNode(place, in: document), !isConfigured(place.resource) { return failCounts }
         // Without probes, deleting the record of a running resource would make the cluster start it a second time.

@@ -170,9 +170,11 @@ struct FailureCounter: Sendable {
     /// Whether this failure sets the fail count to INFINITY.
     var isFatal: Bool
 
+    var isFailure: Bool { status != 0 && !(status == 7 && interval == 0) }
+
     /// Returns the node attributes to set, in order. The result is empty if the status is not a failure.
     func attributes(_ node: RecordedNode?) -> [(name: String, value: String)] {
-        if status == 0 || (status == 7 && interval == 0) { return [] }
+        guard isFailure else { return [] }
         let name = FailureAttribute.count.name(resource: resource, operation: task, milliseconds: interval)
         let timeName = FailureAttribute.lastFailure.name(resource: resource, operation: task, milliseconds: interval)
         let count = isFatal ? "INFINITY" : String(Int64(Self.recorded(name, in: node)) + 1)
@@ -215,7 +217,7 @@ extension SimulatedCIB {
         _ record: HistoryRecord, to name: ResourceHistoryName, on node: String, counting counter: FailureCounter?
     ) throws(Failure) {
         try ensureNode(node)
-        if let counter { status.editNode(named: node) { Self.count(counter, in: &$0) } }
+        if let counter, counter.isFailure { status.editNode(named: node) { Self.count(counter, in: &$0) } }
         status.editHistory(
             among: [name.resource, name.preferred], onNodeNamed: node,
             orAdd: RecordedResource(
@@ -259,5 +261,4 @@ extension SimulatedCIB {
             pair["value"] = value
         }
     }
-
 }
