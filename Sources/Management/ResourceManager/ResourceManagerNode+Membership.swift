@@ -1,5 +1,6 @@
 package import Basics
 import CIB
+import CIBReading
 import Fencing
 import Replication
 import XMLTree
@@ -162,21 +163,7 @@ extension ResourceManagerNode {
         let isCurrent =
             isSettled && !membership.restarts.isWaiting
             && membership.members.allSatisfy { view.members.contains($0.node) }
-        guard isCurrent || !view.isQuorate else { return nil }
-        var state = FencingState(
-            ring: view.ring, isQuorate: view.isQuorate, isFencingEnabled: configuration.options.isFencingEnabled,
-            members: [], down: [])
-        for recorded in document.status.children
-        where recorded.name == "node_state" && recorded["remote_node"] != "true" {
-            guard let node = recorded.id.flatMap({ UInt32($0) }).map({ NodeID($0) }) else { continue }
-            state.recorded.insert(node)
-            if recorded["in_ccm"] == "true" {
-                if membership.members.contains(where: { $0.node == node }) { state.members.insert(node) }
-            } else if !fencing.fencer.holdings.mayHoldLocks(settings.name(of: node) ?? recorded["uname"] ?? "") {
-                state.down.insert(node)
-            }
-        }
-        return state
+        return isCurrent || !view.isQuorate ? HoldingRules(cluster).fencingState(in: view) : nil
     }
 
     /// During a membership change, the request would name a daemon that may have crashed, and its successor would be spared.

@@ -39,21 +39,16 @@ extension ControllerFacts {
 
     func markUnverified(in cib: inout XMLElement) {
         guard !unverified.isEmpty else { return }
-        cib.withChild("status") { status in
-            for index in status.children.indices where status.children[index].child("lrm") != nil {
-                let node = status.children[index]["uname"] ?? ""
-                status.children[index].withChild("lrm") { $0.withChild("lrm_resources") { mark(on: node, in: &$0) } }
+        cib.editStatus { status in
+            status.editNodes { node in
+                let name = node.name ?? ""
+                node.editResources { resource in
+                    guard unverified.contains(Place(resource.id ?? "", on: name)) else { return }
+                    // The monitor of an unmanaged resource keeps running, and notices when it is stopped by hand.
+                    let history = resource.operations.ignoring { $0.isRecurring && $0.code == .notRunning }
+                    if history.mayBeVerified { resource.isUnverified = true }
+                }
             }
-        }
-    }
-
-    private func mark(on node: String, in list: inout XMLElement) {
-        for index in list.children.indices where unverified.contains(Place(list.children[index].id ?? "", on: node)) {
-            // The monitor of an unmanaged resource keeps running, and notices when it is stopped by hand.
-            let history = sortedHistory(of: list.children[index]).filter {
-                !$0.isRecurringOperation || recordedResult($0) != .notRunning
-            }
-            if mayBeVerified(history) { list.children[index][UnverifiedHistory.attribute] = "true" }
         }
     }
 }
@@ -63,28 +58,21 @@ extension ControllerFacts.Holder {
     /// or has set its `shutdown` attribute.
     func isHidden(in cib: XMLElement) -> Bool {
         let id = node.id.description
-        let state = cib.child("status")?.children.first { $0.name == "node_state" && $0.id == id }
+        let state = RecordedNode.all(inCIB: cib).first { $0.id == id }
         guard let leftRunning else {
-            let attributes = state?.child("transient_attributes")?.children.flatMap(\.children) ?? []
-            return state?["expected"] != "member" || attributes.contains { $0["name"] == "shutdown" }
+            return state?.expected != .member || state?.attributes["shutdown"] != nil
                 || cib.child("configuration")?.child("nodes")?.childIndex("node", id: id) == nil
         }
-        let histories = state?.child("lrm")?.child("lrm_resources")?.children ?? []
-        return !Set(histories.filter { !$0.children.isEmpty }.compactMap(\.id)).isSuperset(of: leftRunning)
+        return !Set(state?.resources.filter(\.hasEntries).compactMap(\.id) ?? []).isSuperset(of: leftRunning)
     }
 
     func markUnclean(in cib: inout XMLElement) {
         let id = node.id.description
-        cib.withChild("status") { status in
-            let history = status.children.first { $0.name == "node_state" && $0.id == id }?.children("lrm") ?? []
-            status.children.removeAll { $0.name == "node_state" && $0.id == id }
-            status.children.append(
-                XMLElement(
-                    "node_state",
-                    [
-                        "id": id, "uname": node.name, "in_ccm": "false", "crmd": "offline",
-                        "crm-debug-origin": "node_lost", "join": "down", "expected": "member",
-                    ], children: history))
+        cib.editStatus { status in
+            var lost = RecordedNode(lost: node)
+            guard let former = status.node(id: id) else { return status.add(lost) }
+            if former.hasHistory { lost.setResources(Array(former.resources)) }
+            status.editNode(id: id) { $0 = lost }
         }
         cib.withChild("configuration") { configuration in
             configuration.withChild("nodes") { nodes in

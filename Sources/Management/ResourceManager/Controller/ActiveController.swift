@@ -199,8 +199,8 @@ struct ActiveController: Sendable {
         guard entry.request["CRM_meta_promoted_max"] != nil else { return }
         if entry.request.isProbe { reasonForAnotherRun = "\(entry.resource) has been probed" }
         guard ["start", "demote"].contains(entry.request.operation) else { return }
-        let state = context.document.nodeState(of: entry.remote.map { NodeStateID($0) } ?? NodeStateID(entry.node))
-        if state?.firstDescendant(id: "\(entry.resource)_last_failure_0")?["operation"] == "promote" {
+        let node = entry.remote.map { NodeStateID($0) } ?? NodeStateID(entry.node)
+        if context.document.history(of: entry.resource, on: node)?.lastFailure?.name == "promote" {
             reasonForAnotherRun = "\(entry.resource) has been recovered from a failed promotion"
         }
     }

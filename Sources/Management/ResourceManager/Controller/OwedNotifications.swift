@@ -76,10 +76,10 @@ extension Controller.Context {
         settings.node(named: node).map { NodeStateID($0) } ?? NodeStateID(node)
     }
 
-    private func isPresent(_ node: String) -> Bool { document.nodeState(of: stateID(of: node))?["in_ccm"] == "true" }
+    private func isPresent(_ node: String) -> Bool { document.nodeState(of: stateID(of: node))?.isMember == true }
 
     private func hasHistory(_ node: String) -> Bool {
-        document.histories(of: stateID(of: node))?.children.isEmpty == false
+        !document.histories(of: stateID(of: node)).isEmpty
     }
 
     fileprivate func isFenced(_ node: String) -> Bool { !isPresent(node) && !hasHistory(node) }

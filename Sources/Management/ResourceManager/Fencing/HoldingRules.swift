@@ -2,6 +2,7 @@ internal import APIMessages
 import Agents
 import Basics
 import CIB
+import CIBReading
 import Fencing
 import XMLTree
 
@@ -36,6 +37,23 @@ struct HoldingRules {
     }
 
     var unreleasedWork: [NodeStatus.UnreleasedWork] { absentNodes.compactMap { unreleasedWork(of: $0.name) } }
+
+    /// Returns which nodes are members, and which are known to hold no locks.
+    func fencingState(in view: QuorumView) -> FencingState {
+        var state = FencingState(
+            ring: view.ring, isQuorate: view.isQuorate, isFencingEnabled: cluster.options.isFencingEnabled,
+            members: [], down: [])
+        for recorded in cluster.document.recordedNodes where !recorded.isRemote {
+            guard let node = recorded.nodeID else { continue }
+            state.recorded.insert(node)
+            if recorded.isMember {
+                if cluster.isMember(node) { state.members.insert(node) }
+            } else if !holdings.mayHoldLocks(cluster.settings.name(of: node) ?? recorded.name ?? "") {
+                state.down.insert(node)
+            }
+        }
+        return state
+    }
 
     // MARK: - Clients
 

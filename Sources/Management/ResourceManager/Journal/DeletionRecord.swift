@@ -34,10 +34,10 @@ struct DeletionRecord: Sendable {
     /// Forgets those that no node is known to run.
     mutating func clusterIsIdle(mayRunHere: [String], in cluster: ClusterView) -> [ComponentEffect] {
         guard !resources.isEmpty else { return [] }
-        let recorded = cluster.document.status.children.flatMap {
-            $0.child("lrm")?.child("lrm_resources")?.children ?? []
-        }
-        let needed = Set((recorded.compactMap(\.id) + mayRunHere).map(baseName) + recorded.map(DeletedResources.name))
+        let recorded = cluster.document.recordedNodes.flatMap(\.resources)
+        let needed = Set(
+            (recorded.compactMap(\.id) + mayRunHere).map(baseName)
+                + recorded.map { DeletedResources.name(of: $0.element) })
         return update { $0.forget { !needed.contains($0) } }
     }
 

@@ -8,14 +8,12 @@ extension TransitionGraph {
     /// They are planned with the new definition, but the former agent carries them out.
     mutating func allowTimeoutsOfFormerAgents(_ state: ClusterState) {
         guard !state.deleted.isEmpty else { return }
-        var former: [[String?]: XMLElement] = [:]
-        for node in state.input.cib.child("status")?.children("node_state") ?? [] {
-            for history in node.child("lrm")?.child("lrm_resources")?.children ?? [] {
-                former[[node.id, history.id]] = state.deleted.operations(of: DeletedResources.name(of: history))
-            }
-        }
-        for (index, action) in actions.enumerated() where action.kind == .resource {
-            let definition = former[[action.nodeUUID, action.resource?.id]]?.children.first {
+        let status = StatusSection(inCIB: state.input.cib)
+        for (index, action) in actions.enumerated() where action.kind == .resource && action.endsRole {
+            guard let resource = action.resource, let node = action.node,
+                let history = status.history(of: resource.id, onNodeNamed: node)
+            else { continue }
+            let definition = state.deleted.operations(of: DeletedResources.name(of: history.element))?.children.first {
                 $0["name"] == action.operation
             }
             guard let timeout = definition?["timeout"].flatMap({ Duration(timeText: $0) })?.milliseconds,
