@@ -1,4 +1,5 @@
-"""An emulated APC rack PDU for Debian's unmodified fence_apc_snmp. Net-SNMP's snmpd speaks the protocol, and passes requests to this process."""
+"""Emulated PDUs for Debian's unmodified fence_apc_snmp and fence_eaton_snmp. Net-SNMP's snmpd speaks the protocol, and passes requests to this process."""
+import collections
 import os
 import socket
 import subprocess
@@ -8,9 +9,11 @@ import threading
 from harness import run, write_file
 
 COMMUNITY = "marlinspike"
-# From APC's PowerNet MIB. The outlet's number is appended to the last three.
-RACK_PDU, OUTLETS = ".1.3.6.1.4.1.318.1.3.4.5", ".1.3.6.1.4.1.318.1.1.12.3"
-CONTROL, NAME, STATE = f"{OUTLETS}.3.1.1.4", f"{OUTLETS}.5.1.1.2", f"{OUTLETS}.5.1.1.4"
+# `name`, `control` and `state` are tables below `outlets`, whose rows begin with `first`. An outlet that is on has the value 1.
+Model = collections.namedtuple("Model", "identity outlets name control state first off label")
+# From APC's PowerNet MIB, and from the agent for Eaton's managed ePDU.
+APC = Model(".1.3.6.1.4.1.318.1.3.4.5", ".1.3.6.1.4.1.318.1.1.12.3", "5.1.1.2", "3.1.1.4", "5.1.1.4", first=1, off=2, label="outlet")
+EATON = Model(".1.3.6.1.4.1.534.6.6.6", ".1.3.6.1.4.1.534.6.6.6.1.2.2.1", "1", "3", "3", first=0, off=0, label="")
 
 
 class PDU:
@@ -20,15 +23,16 @@ class PDU:
     ("off", 3), and `queries` lists the outlets whose state was requested.
     """
 
-    def __init__(self, outlets, address, bridge, partner=None):
+    def __init__(self, outlets, address, bridge, partner=None, model=APC):
+        self._model = model
         self.address, self.outlets, self.is_on = address, outlets, dict.fromkeys(outlets, True)
         self.commands, self.queries = [], []
         self._all = partner._all if partner else []
         self._all.append(self)
         path = tempfile.mkdtemp(prefix="pdu.", dir=next(iter(outlets.values())).directory)
         run("ip", "address", "replace", f"{address}/24", "dev", bridge)
-        write_file(f"{path}/snmpd.conf", f"agentaddress udp:{address}:161\nrwcommunity {COMMUNITY}\nsysObjectID {RACK_PDU}\n"
-                                         f"pass_persist {OUTLETS} /usr/bin/socat - UNIX-CONNECT:{path}/socket\n")
+        write_file(f"{path}/snmpd.conf", f"agentaddress udp:{address}:161\nrwcommunity {COMMUNITY}\nsysObjectID {model.identity}\n"
+                                         f"pass_persist {model.outlets} /usr/bin/socat - UNIX-CONNECT:{path}/socket\n")
         threading.Thread(target=self._serve, args=[socket.create_server(f"{path}/socket", family=socket.AF_UNIX)], daemon=True).start()
         self._process = subprocess.Popen(["snmpd", "-f", "-C", "-c", f"{path}/snmpd.conf", "-I", "-smux", "-Lf", f"{path}/snmpd.log"],
                                          env=os.environ | {"MIBS": "", "SNMP_PERSISTENT_DIR": f"{path}/state"}, stdin=subprocess.DEVNULL)
@@ -53,18 +57,22 @@ class PDU:
                     connection.sendall(f"{'PONG' if verb == 'PING' else self._answer(verb, lines)}\n".encode())
 
     def _answer(self, verb, lines):
-        values = {f"{NAME}.{outlet}": f"string\noutlet{outlet}" for outlet in self.outlets}
-        values |= {f"{table}.{outlet}": f"integer\n{1 if is_on else 2}" for table in (CONTROL, STATE) for outlet, is_on in self.is_on.items()}
+        model = self._model
+        rows = {outlet: outlet - 1 + model.first for outlet in self.outlets}
+        values = {f"{model.outlets}.{model.name}.{row}": f"string\n{model.label}{row}" for row in rows.values()}
+        values |= {f"{model.outlets}.{table}.{rows[outlet]}": f"integer\n{1 if is_on else model.off}"
+                   for table in (model.control, model.state) for outlet, is_on in self.is_on.items()}
         oid = next(lines)
+        outlet = int(oid.rpartition(".")[2]) + 1 - model.first
         if verb == "set":
             is_on = next(lines).split()[1] == "1"
             if oid not in values:
                 return "not-writable"
-            self.commands.append(("on" if is_on else "off", int(oid[-1])))
-            self.switch(int(oid[-1]), is_on)
+            self.commands.append(("on" if is_on else "off", outlet))
+            self.switch(outlet, is_on)
             return "DONE"
         if verb == "getnext":
             oid = min((other for other in values if other > oid), default=None)
-        elif oid.startswith(STATE):
-            self.queries.append(int(oid.rpartition(".")[2]))
+        elif oid.startswith(f"{model.outlets}.{model.state}."):
+            self.queries.append(outlet)
         return f"{oid}\n{values[oid]}" if oid in values else "NONE"

@@ -284,16 +284,16 @@ def test_power_loss_that_takes_the_bmc_along_is_foretold_and_the_status_names_th
 
 def test_pdus_behind_a_silent_bmc_report_off_so_the_delay_and_the_first_level_are_skipped(pair):
     n1, n2 = pair.hosts
-    first = pdu.PDU({1: n1, 2: n2}, *place(pair, 211))
-    second = pdu.PDU({1: n1, 2: n2}, *place(pair, 212), partner=first)
+    first = pdu.PDU({1: n1, 2: n2}, *place(pair, 211), model=pdu.EATON)
+    second = pdu.PDU({1: n1, 2: n2}, *place(pair, 212), partner=first, model=pdu.EATON)
     for device in (first, second):
-        set_up(n1, f"fence_apc_snmp ip={device.address} community={pdu.COMMUNITY} n1:plug=1 n2:plug=2 n1:pcmk_delay_base=1h")
+        set_up(n1, f"fence_eaton_snmp ip={device.address} community={pdu.COMMUNITY} n1:plug=1 n2:plug=2 n1:pcmk_delay_base=1h")
     for name in ("n1", "n2"):
-        assert levels(n1, name) == [f"fence-{name}", f"fence-{name}-apc,fence-{name}-apc-2"]
+        assert levels(n1, name) == [f"fence-{name}", f"fence-{name}-eaton,fence-{name}-eaton-2"]
     assert_secret(n2, bmc.PASSWORD, pdu.COMMUNITY)
     n1.sh("crm --wait resource param fence-n1 set pcmk_delay_base 1h")
     start_app(pair, n1)
-    wait_for_trust(n2, "fence-n1-apc", "fence-n1-apc-2")
+    wait_for_trust(n2, "fence-n1-eaton", "fence-n1-eaton-2")
 
     n1.waits_in_firmware = True
     with n1.bmc.unreachable():
@@ -305,9 +305,8 @@ def test_pdus_behind_a_silent_bmc_report_off_so_the_delay_and_the_first_level_ar
 
 def test_node_with_two_outlets_is_down_only_if_both_are_off_and_an_unknown_outlet_is_never_off(lab):
     n1, n2 = lab.hosts
-    device = pdu.PDU({1: n1, 2: n2, 3: n1, 4: n2}, *place(lab, 211))
-    common = f"fence_apc_snmp ip={device.address} community={pdu.COMMUNITY}"
-    assert_refused(n1, f"{common} n1:plug=1,9 n2:plug=2,4", "outlet 9")
+    device = pdu.PDU({1: n1, 2: n2, 3: n1, 4: n2}, *place(lab, 211), model=pdu.EATON)
+    common = f"fence_eaton_snmp ip={device.address} community={pdu.COMMUNITY}"
     set_token_timeout(lab, LONG_TOKEN_TIMEOUT)
     set_up(n1, f"{common} n1:plug=1,3 n2:plug=2,4 pcmk_delay_base=0s")
     start_app(lab, n1)
@@ -322,6 +321,12 @@ def test_node_with_two_outlets_is_down_only_if_both_are_off_and_an_unknown_outle
     device.switch(1, True)
     set_token_timeout(lab, 3000)
 
+    # This agent takes whatever is not "on" for "off".
+    n1.sh("crm --force --wait configure delete fence-n1 fence-n2")
+    device = pdu.PDU({1: n1, 2: n2, 3: n1, 4: n2}, *place(lab, 212))
+    common = f"fence_apc_snmp ip={device.address} community={pdu.COMMUNITY}"
+    assert_refused(n1, f"{common} n1:plug=1,9 n2:plug=2,4", "outlet 9")
+    set_up(n1, f"{common} n1:plug=1,3 n2:plug=2,4 pcmk_delay_base=0s")
     n1.sh("crm --wait resource param fence-n2 set plug 9")
     assert said(n1, "stonith_admin --fence n2 --timeout 15")[0] != 0, "an outlet that does not exist has fenced n2"
     n1.sh("crm --wait resource param fence-n2 set plug 2,4")
@@ -331,6 +336,11 @@ def test_node_with_two_outlets_is_down_only_if_both_are_off_and_an_unknown_outle
     assert not n1.pid
     eventually(lambda: len(device.commands) == 4, "the outlets to be powered on again")
     assert sorted(device.commands[:2]) == [("off", 1), ("off", 3)] and sorted(device.commands[2:]) == [("on", 1), ("on", 3)]
+
+    device.switch(1, False)
+    device.commands.clear()
+    n2.sh("stonith_admin --fence n1")
+    assert device.commands == [("on", 1), ("off", 1), ("off", 3)]
 
 
 def test_queries_close_their_bmc_sessions_and_one_kdump_message_from_the_given_address_is_enough(pair):

@@ -142,6 +142,9 @@ struct DeviceOptions {
             && device["missing_as_off"] == nil
     }
 
+    /// Whether the agent's "already off" has to be put to the test. With `missing_as_off`, the administrator has chosen to believe it.
+    var mayOnlyAssumeOff: Bool { known.mayOnlyAssumeOff && device["missing_as_off"] == nil }
+
     /// Whether fencing with the device takes a running node down.
     var switchesPower: Bool { !leavesNodeRunning && !known.isPrecondition && !known.listensForCrash }
 

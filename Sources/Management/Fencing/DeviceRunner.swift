@@ -360,6 +360,7 @@ struct DeviceRunner: Sendable {
             if tasks[index].isSpared, !tasks[index].isDetached { return finish(index, Self.spared(target), outcome) }
             if outcome.reportsPower { return deviceAnswered(index, isOn: outcome.ending == .exited(0), context) }
         }
+        if let effects = doubt(outcome, of: index, context) { return effects }
         if outcome.ending == .exited(0) || tasks[index].calls[0].mayFail {
             tasks[index].calls.removeFirst()
             if tasks[index].calls.isEmpty {
@@ -395,6 +396,30 @@ struct DeviceRunner: Sendable {
         let stage =
             task.calls[0].query.map { "its \($0.target == nil ? "monitor" : "status query") failed first: " } ?? ""
         return finish(index, .failed(reason: stage + outcome.fencingFailure + (remedy ?? "")), outcome)
+    }
+
+    /// Deals with an "off" that the agent may only have assumed. Returns `nil` if the outcome means what it says.
+    private mutating func doubt(_ outcome: AgentOutcome, of index: Int, _ context: FencerContext) -> [Effect]? {
+        let task = tasks[index]
+        let call = task.calls[0]
+        guard let target = task.target, task.isFencing, !task.isDetached,
+            context.options(task.device)?.mayOnlyAssumeOff == true,
+            !context.configuration.acceptedRisks.contains(.unverifiedOff)
+        else { return nil }
+        if task.isSpared, task.isProvingOff && call.command == "on" || outcome.foundAlreadyOff {
+            return finish(index, Self.spared(target), outcome)
+        }
+        if outcome.foundAlreadyOff, !task.isProvingOff {
+            tasks[index].proveOff()
+            return [.log(.warning, "\(task.device) finds \(target) already off, and powers it on and off to be sure")]
+        }
+        guard task.isProvingOff, call.command == "on" ? outcome.ending != .exited(0) : outcome.foundAlreadyOff else {
+            return nil
+        }
+        let reason =
+            "its agent also reports \"off\" for a state that it does not know, and could not power \(target) on and off "
+            + "to be sure. If \(target) is off, run: crm node clearstate \(target)"
+        return finish(index, .failed(reason: reason), outcome)
     }
 
     /// Queues the real command. If the device has only just become reachable, or the agent would sleep where a rejoin cannot

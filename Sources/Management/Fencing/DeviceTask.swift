@@ -58,6 +58,8 @@ struct DeviceTask: Sendable {
     var hasAnswer = false
     /// Whether the task has waited after an earlier answer. That wait includes the agent's own `delay`.
     var hasWaited = false
+    /// The outlets for which `proveOff` has been called. `nil` stands for all of the target's.
+    private(set) var doubtedOutlets: [String?] = []
     /// What the request behind a fencing step asks for.
     var manner = Manner()
 
@@ -113,6 +115,22 @@ struct DeviceTask: Sendable {
         calls = outlets.map { .init(command: isSplit ? "off" : command, outlet: $0) }
         for index in calls.indices { calls[index].skipsDelay = manner.isConfirming || hasWaited || index > 0 }
         if isSplit, !defersPowerOn { appendPowerOn(options) }
+    }
+
+    /// Repeats the present call, an `off` that has done nothing, after an `on`. A device that can show both states has really
+    /// switched, and a guest that was only suspended has then lost its memory before its resources start elsewhere.
+    mutating func proveOff() {
+        let outlet = calls[0].outlet
+        calls.replaceSubrange(
+            ...0, with: ["on", "off"].map { .init(command: $0, outlet: outlet, skipsDelay: true) })
+        doubtedOutlets.append(outlet)
+        attempts = 0
+        phase = .queued
+    }
+
+    /// Whether the present call is one of the two from `proveOff`.
+    var isProvingOff: Bool {
+        calls.first.map { $0.query == nil && !$0.mayFail && doubtedOutlets.contains($0.outlet) } == true
     }
 
     /// Makes this task carry out the second half of its reboot itself.

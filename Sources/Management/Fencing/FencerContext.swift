@@ -37,14 +37,13 @@ struct FencerContext {
 
     /// Returns why the devices that an operation is trying would not make its target harmless, or `nil` if they would.
     ///
-    /// A node that is cut off from storage stops its other resources only if it loses quorum.
+    /// A node that is cut off from storage keeps its addresses and services. Even without quorum, it takes time to stop them,
+    /// and its daemon may be the part that has failed.
     func objectionToDevices(of operation: FencingOperation) -> String? {
         let request = operation.request
-        // A member would exit and leave them running. A test has moved them away.
-        let isMemberOfPair =
-            incarnation(of: request.target) != nil && configuration.nodes.count { $0.number != nil } == 2
-        guard request.action != .on, !hasMajority || isMemberOfPair && request.purpose != .trial else { return nil }
-        let leavesItRunning = configuration.needsMajority(operation.presentDevices, toFence: request.target) {
+        let isClusterNode = configuration.nodes.contains { $0.name == request.target && $0.number != nil }
+        guard request.action != .on, isClusterNode || request.purpose == .safety else { return nil }
+        let leavesItRunning = configuration.onlyCutsOff(operation.presentDevices) {
             options($0.id)?.leavesNodeRunning == true
         }
         guard leavesItRunning else { return nil }

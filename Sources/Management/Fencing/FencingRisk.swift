@@ -4,12 +4,14 @@ internal import CIBReading
 /// A way of fencing that does not prove a node harmless. The administrator accepts one by naming it in the cluster option
 /// `acknowledged-risks`.
 package enum FencingRisk: String, Sendable, CaseIterable {
-    /// A node that is only cut off from storage keeps its addresses and services, unless it loses quorum.
+    /// A node that is only cut off from storage keeps its addresses and services, at least until it notices a loss of quorum.
     case storageFencing = "storage-fencing"
     /// A watchdog stands still while its virtual machine is paused.
     case pausedMachine = "paused-vm"
     /// A node keeps its power if only one of its supplies is cut.
     case separatePDUs = "separate-pdus"
+    /// Some agents report "off" for a suspended guest, or for a state that they do not know, and then do nothing.
+    case unverifiedOff = "unverified-off"
 
     static func accepted(in reader: ConfigurationReader) -> Set<FencingRisk> {
         Set(reader.acknowledgedRisks.compactMap(Self.init(rawValue:)))
@@ -22,24 +24,21 @@ extension FencingDevice {
 }
 
 extension FencingConfiguration {
-    /// Whether these devices fence a node only if another partition cannot have quorum, because they leave it running.
+    /// Whether these devices are not enough to fence a node, because they leave it running.
     ///
     /// - Parameter leavesNodeRunning: Tells that of one device.
-    func needsMajority(
-        _ way: [String], toFence node: String, leavesNodeRunning: (FencingDevice) -> Bool = { $0.leavesNodeRunning }
-    ) -> Bool {
+    func onlyCutsOff(_ way: [String], leavesNodeRunning: (FencingDevice) -> Bool = { $0.leavesNodeRunning }) -> Bool {
         let acting = way.map(device).filter { $0.map { KnownFenceAgent($0.agent).isPrecondition } != true }
         return !acceptedRisks.contains(.storageFencing) && !acting.isEmpty
             && acting.allSatisfy { $0.map(leavesNodeRunning) == true }
-            && nodes.contains { $0.name == node && $0.number != nil }
     }
 
-    /// Returns the `ways(toFence:)` that are tried in a partitioned pair.
+    /// Returns the `ways(toFence:)` that are tried in a partitioned pair, which cannot count on a watchdog.
     package func waysInPair(toFence node: String) -> [[String]] {
-        ways(toFence: node).filter { !needsMajority($0, toFence: node) }
+        ways(toFence: node).filter { way in !onlyCutsOff(way.filter { $0 != Self.watchdog }) }
     }
 
-    /// Whether the node has fence devices, but none that is used without a majority.
+    /// Whether the node has fence devices, but they only cut it off from storage.
     package func hasOnlyStorageFencing(_ node: String) -> Bool {
         let usable = waysInPair(toFence: node)
         return usable.count < ways(toFence: node).count && !usable.contains(where: stopsRunningNode)

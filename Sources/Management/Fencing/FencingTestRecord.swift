@@ -55,12 +55,12 @@ extension FencingConfiguration {
     /// Whether the configuration allows any of the given members to fence a node.
     ///
     /// - Parameters:
-    ///   - hasMajority: Whether the members have more than half of the votes, which watchdogs and storage fencing require.
+    ///   - hasMajority: Whether the members have more than half of the votes, which watchdogs require.
     ///   - broken: The devices that are not responding.
     package func canFence(
         _ node: String, from members: [String], hasMajority: Bool, without broken: Set<String> = []
     ) -> Bool {
-        (hasMajority ? ways(toFence: node) : waysInPair(toFence: node)).contains { way in
+        ways(toFence: node).filter { !onlyCutsOff($0) }.contains { way in
             way.allSatisfy { id in
                 if id == Self.watchdog { return hasMajority }
                 guard !broken.contains(id), let device = device(id) else { return false }

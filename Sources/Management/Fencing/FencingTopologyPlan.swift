@@ -68,6 +68,12 @@ struct FencingTopologyPlan: Sendable, Equatable {
                 Self.calls(level.devices + needed.filter { !level.devices.contains($0) }, action, unfencingDevices)
             }
         }
+        guard action != .on, configuration.hasWatchdog(target) else { return }
+        // Cutting off the storage still protects the data from a node whose watchdog is paused with it.
+        for index in ways.indices where configuration.onlyCutsOff(ways[index].map(\.device)) {
+            let reset = Call(device: FencingConfiguration.watchdog, action: ways[index][0].action, mayFail: false)
+            ways[index].insert(reset, at: ways[index].count { !$0.mayFail })
+        }
     }
 
     /// Returns the device actions for a topology level. With several devices, a reboot becomes `off` on all of them and

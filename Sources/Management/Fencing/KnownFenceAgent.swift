@@ -13,6 +13,8 @@ package struct KnownFenceAgent: Sendable {
     package var hasOwnReboot = false
     /// Its `status` may say "off" for a node that is running or can resume, so it is no evidence of a failure.
     package var hasUnreliableStatus = false
+    /// Its `off` succeeds without a command to the device whenever that status is "off", and its `on` can put that to the test.
+    var mayOnlyAssumeOff = false
     /// A parameter that makes it do something else than switch the power, such as cutting the network.
     package var otherModeParameters: [String] = []
     /// It only decides whether the next device of its level may run.
@@ -56,6 +58,8 @@ package struct KnownFenceAgent: Sendable {
         switchesOneOutlet = Self.singleOutletAgents.contains(name)
         takesUnknownOutletForOff = Self.agentsThatInventOutlets.contains(name)
         hasUnreliableStatus = Self.agentsWithUnreliableStatus.contains(name)
+        // These cannot power a node on.
+        mayOnlyAssumeOff = hasUnreliableStatus && !Self.agentsWithOwnReboot.contains(name) && name != "compute"
         hasOwnReboot = Self.agentsWithOwnReboot.contains(name)
         isPDU = Self.pduAgents.contains(name)
         leavesNodeRunning = Self.fabricAgents.contains(name)
@@ -113,8 +117,9 @@ package struct KnownFenceAgent: Sendable {
     private static let agentsWithUnreliableStatus: Set = [
         "aws_vpc_net", "cisco_ucs", "compute", "crosslink", "evacuate", "sbd", "skalar", "virsh",
         // A state that is missing, or that they do not know, is "off".
-        "amt", "emerson", "ibmblade", "ibmz", "ilo3_ssh", "ilo4_ssh", "ilo5_ssh", "ilo_mp", "ilo_ssh", "intelmodular",
-        "ipdu", "lpar", "rhevm", "wti",
+        "amt", "apc_snmp", "emerson", "ibmblade", "ibmz", "ilo3_ssh", "ilo4_ssh", "ilo5_ssh", "ilo_mp", "ilo_ssh",
+        "intelmodular",
+        "ipdu", "lpar", "rhevm", "tripplite_snmp", "wti",
         // So is a virtual machine that is suspended or paused.
         "nutanix_ahv", "ovm", "vbox", "vmware", "vmware_rest", "vmware_soap", "vmware_vcloud",
     ]

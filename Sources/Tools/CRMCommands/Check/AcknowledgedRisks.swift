@@ -49,7 +49,8 @@ let acknowledgeCommand = Command(
 
         These change what Lockstep allows:
           paused-vm         Set up watchdogs as the only fencing of virtual machines
-          storage-fencing   Fail over in a pair after only cutting off storage
+          storage-fencing   Fail over after only cutting off storage
+          unverified-off    Believe any fence agent that finds a node already off
           unlogged-tables   Empty them when PostgreSQL's primary changes
           redis-crash       Let a crash empty all copies of Redis without appendonly
         """,

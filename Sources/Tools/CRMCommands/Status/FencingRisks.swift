@@ -14,7 +14,7 @@ package struct FencingRisks {
         (self.fencing, self.programName) = (fencing, programName)
     }
 
-    /// The nodes that nothing can stop. Without a majority they are not fenced, and with one they are only cut off.
+    /// The nodes that nothing can stop, and that are therefore not fenced.
     package func storageAlone(_ settings: ClusterSettings) -> Finding? {
         let all = settings.nodes.map(\.name)
         func leavesMajority(_ node: String) -> Bool {
@@ -25,16 +25,13 @@ package struct FencingRisks {
                 && !(leavesMajority(node) && fencing.reliesOnWatchdogAlone(node))
         }
         guard !exposed.isEmpty else { return nil }
-        let consequence =
-            exposed.allSatisfy(leavesMajority)
-            ? "they can run twice after a failure" : "a failed node will not be fenced and its resources will stay down"
         let watchdog =
             all.count == 2
             ? "a witness (\(programName) fencing setup witness HOST)"
             : "watchdogs (\(programName) fencing setup watchdog)"
         return (
             "\(list(exposed, last: "and")) can only be cut off from storage, which leaves addresses and services running, "
-                + "so \(consequence)",
+                + "so a failed node will not be fenced and its resources will stay down",
             "Add a device that switches power (\(programName) fencing setup AGENT) or \(watchdog). If nothing can do "
                 + "harm without the storage, run: \(acknowledge(.storageFencing))"
         )

@@ -33,7 +33,7 @@ package let fencingLevel = CommandLevel(
                 resources, or is reset by its watchdog. Resources keep running during the setup.
                   fencing setup witness 10.0.0.3
 
-                Setup refuses watchdogs as the only fencing of virtual machines, and storage fencing alone in a pair,
+                Setup refuses watchdogs as the only fencing of virtual machines, and storage fencing alone,
                 unless you have accepted that with "check acknowledge".
                 """,
             options: [

@@ -19,7 +19,7 @@ extension Site {
             nodes: (members + ["b"]).enumerated().map { .init(name: $1, number: UInt32($0 + 1)) })
         var site = Site(members + ["b"], configuration, metadata: libraryMetadata)
         site.send("a", .successorChanged("b"))
-        try site.fireNext()
+        if !devices.allSatisfy({ KnownFenceAgent($0.agent).hasUnreliableStatus }) { try site.fireNext() }
         while let run = site.runs.first { site.end(run.id, on: run.node, .exited(0)) }
         site.timers = []
         site.send("a", .successorChanged(nil))
@@ -407,6 +407,34 @@ private func bmc(_ id: String = "bmc", _ parameters: [String: String] = [:], age
         site.fence("b")
         try site.end("a list", 0, "1,one\n3,No Such Object available on this agent\n")
         #expect(site.outcomes.map(\.result) == [.failed(reason: "pdu has no outlet 3")])
+    }
+
+    private func findingBAlreadyOff(agent: String, isAccepted: Bool = false) throws -> Site {
+        var configuration = devices(bmc(agent: agent))
+        if isAccepted { configuration.acceptedRisks = [.unverifiedOff] }
+        var site = Site(["a"], configuration, metadata: Site.libraryMetadata)
+        site.fence("b")
+        try site.end("a off bmc", 0, "Success: Already OFF\n")
+        return site
+    }
+
+    @Test func guestThatMayOnlyBeSuspendedIsSwitchedOnAndOffBeforeItCountsAsFenced() throws {
+        var site = try findingBAlreadyOff(agent: "fence_vmware_rest")
+        try site.end("a on bmc", 0, "Success: Powered ON\n")
+        #expect(site.outcomes.isEmpty)
+        try site.end("a off bmc", 0, "Success: Powered OFF\n")
+        #expect(site.outcomes.map(\.result) == [.succeeded])
+    }
+
+    @Test func deviceThatCanOnlyEverReportOffFencesNobody() throws {
+        var site = try findingBAlreadyOff(agent: "fence_lpar")
+        try site.end("a on bmc", 1)
+        #expect(site.outcomes.count == 1 && site.outcomes.first?.result != .succeeded)
+    }
+
+    @Test(arguments: [("fence_ipmilan", false), ("fence_lpar", true)])
+    func reliableOrAcceptedOffIsBelieved(agent: String, isAccepted: Bool) throws {
+        #expect(try findingBAlreadyOff(agent: agent, isAccepted: isAccepted).outcomes.map(\.result) == [.succeeded])
     }
 
     @Test func redfishDeviceThatCannotTellItsHostsApartIsNotUsed() {

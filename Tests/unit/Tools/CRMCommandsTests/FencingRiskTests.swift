@@ -70,7 +70,17 @@ import XMLTree
             .replacing("nodelist {\n", with: "nodelist {\nnode {\n nodeid: 3\n name: n3\n ring0_addr: 10.0.0.3\n}\n")
         try trio.write(toFile: NodeDirectory(root: root).configuration, atomically: false, encoding: .utf8)
         try addDevice("scsi")
-        #expect(try said("status").contains("so they can run twice after a failure"))
+        #expect(try said("status").contains("its resources will stay down"))
+    }
+
+    @Test func storageFencingIsFollowedByTheWaitForAWatchdog() {
+        var fencing = FencingConfiguration(
+            devices: [FencingDevice(id: "disk", agent: "fence_scsi", parameters: [])],
+            nodes: [.init(name: "n1", number: 1)])
+        #expect(!fencing.canFence("n1", from: ["n2"], hasMajority: true))
+        fencing.watchdogResetWait = .seconds(10)
+        #expect(fencing.ways(toFence: "n1").first == ["disk", "watchdog"])
+        #expect(fencing.canFence("n1", from: ["n2"], hasMajority: true))
     }
 
     @Test func checkPredictsThatAPairWithStorageFencingDoesNotRecover() throws {

@@ -60,8 +60,12 @@ func fencedCluster(_ count: Int, prepare: (TestCluster) -> Void = { _ in }) thro
 }
 
 /// Three nodes, whose fence device only cuts them off from storage.
-func clusterWithStorageFencing() throws -> TestCluster {
+func clusterWithStorageFencing(isAccepted: Bool = true) throws -> TestCluster {
     let cluster = try fencedCluster(3) { $0.hosts[1] = HostIdentity(machine: 1, boot: 1) }
+    let risk = "<nvpair id='risk' name='acknowledged-risks' value='storage-fencing'/>"
+    if isAccepted {
+        try cluster.configure(1, "<cluster_property_set id='risks'>\(risk)</cluster_property_set>", in: .clusterOptions)
+    }
     let provides = XMLElement("nvpair", ["id": "p", "name": "provides", "value": "unfencing"])
     let device = XMLElement(
         "primitive", ["id": "fence"], children: [XMLElement("meta_attributes", ["id": "m"], children: [provides])])
