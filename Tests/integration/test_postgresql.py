@@ -108,6 +108,15 @@ def test_planned_steps_give_up_neither_unlogged_tables_nor_the_only_node_with_ev
     cluster.wait_until_replicating()
     assert cluster.sql("n1", 'table "Day\'s rows"', "shop") == "7"
 
+    # As at a reboot.
+    cluster.wait_until_switchover_is_allowed()
+    cluster.stop_daemons("n1")
+    expect_status(cluster, "db can have its primary only on n1")
+    assert cluster.role("n2") != "primary"
+    cluster.start_nodes("n1")
+    cluster.wait_until_replicating()
+    assert cluster.sql("n1", 'table "Day\'s rows"', "shop") == "7"
+
     cluster.crm("check acknowledge unlogged-tables")
     assert "unlogged" not in words(cluster, "status")
     cluster.wait_until_switchover_is_allowed()

@@ -59,7 +59,9 @@ private struct AgentActions {
         case "start": try start()
         case "stop": try shutDown(restartsAsStandby: false)
         case "demote": try shutDown(restartsAsStandby: true)
-        case "promote": try Promotion(node: node, timeout: timeout).run()
+        case "promote":
+            try Promotion(node: node, timeout: timeout).run()
+            do { try PrimaryHold.release(on: node) } catch { server.log(reason(for: error)) }
         case "reload-agent": try node.keeper.launch(server.postmaster == nil ? .preparing : .serving)
         case "reload": try reload()
         case UnitDuty.action:
@@ -271,6 +273,7 @@ private struct AgentActions {
             let deadline = Instant.now() + timeout / 3
             _ = try? connection?.query("CHECKPOINT", within: timeout / 3)
             awaitSuccessor(within: min(deadline - .now(), .seconds(30)))
+            do { try PrimaryHold.placeIfNeeded(on: node) } catch { server.log(reason(for: error)) }
         }
         node.keeper.kill()
         (node.keeper.phase, node.keeper.postmaster) = (nil, nil)

@@ -24,6 +24,12 @@ package final class ClusterLink {
         configuration?.reader.primitives { [resource] in $0.id == resource }.first
     }
 
+    /// The configuration as it was last read.
+    var reader: ConfigurationReader? { configuration?.reader }
+
+    /// The ID of the database's clone.
+    var clone: String? { primitive?.ancestors.last?.id }
+
     /// Whether the resource was in the configuration when that was last read.
     var isConfigured: Bool { configuration == nil || primitive != nil }
 

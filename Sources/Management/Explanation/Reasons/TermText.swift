@@ -100,6 +100,7 @@ extension ExplainedCluster {
         }
         var text = "location constraint \(constraint)"
         if entry.rule != nil, id != constraint { text += ", rule \(id)" }
+        if constraint.hasSuffix("-for-unlogged-tables") { return text + " (created when the primary shut down)" }
         if constraint.hasPrefix("cli-ban-") { text += " (created by a ban command)" }
         if constraint.hasPrefix("cli-prefer-") { text += " (created by a move command)" }
         return text

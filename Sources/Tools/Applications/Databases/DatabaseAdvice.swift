@@ -1,4 +1,4 @@
-internal import NodeTasks
+internal import CIBReading
 internal import PostgreSQLAgent
 internal import PostgreSQLRules
 internal import ToolSupport
@@ -11,16 +11,22 @@ package struct DatabaseAdvice {
     let others: [DatabaseOverview.Node]
     /// Whether the administrator has accepted that a change of the primary empties unlogged tables.
     var mayEmptyTables = false
+    /// The node of its `PrimaryHold`.
+    var awaitedNode: String?
     private var nodes: [DatabaseOverview.Node] { [primary].compactMap(\.self) + others }
 
     /// Returns sentences for the status.
     func problems(programName: String) -> [String] {
         let tables =
-            "\(id) has unlogged tables, which a failover or a reboot of \(primary?.name ?? "") empties. To replicate one, run in "
+            "\(id) has unlogged tables, so it is down during a reboot of \(primary?.name ?? ""), and a crash empties them. To replicate one, run in "
             + "psql: ALTER TABLE NAME SET LOGGED. To accept the loss, run: "
             + DataRisk.unloggedTables.acceptance(programName: programName)
         let units = nodes.compactMap { node in node.details.unitProblem.map { "\(id) on \(node.name) reports: \($0)" } }
-        return archiveProblems + slotProblems + settingProblems(programName: programName)
+        let waiting = awaitedNode.map {
+            "\(id) can have its primary only on \($0), which has shut down with rows in unlogged tables. To fail over "
+                + "and empty them, run: \(programName) resource clear \(id)"
+        }
+        return [waiting].compactMap(\.self) + archiveProblems + slotProblems + settingProblems(programName: programName)
             + (mustKeepTables ? [tables] : []) + units
     }
 

@@ -49,6 +49,7 @@ package struct DatabaseOverview {
     package let state: DatabaseState
     private let isSettled: Bool
     private let mayEmptyTables: Bool
+    private let awaitedNode: String?
 
     /// Returns the databases in a `cib` element. It asks the daemon only if there are any.
     package static func all(in root: XMLElement, _ session: Session) throws(CommandFailure)
@@ -80,6 +81,7 @@ package struct DatabaseOverview {
         isEnabled =
             !resource.isDisabled && !["unpromoted", "slave"].contains(resource.meta["target-role"]?.lowercased())
         mayEmptyTables = DataRisk.unloggedTables.isAccepted(in: reader)
+        awaitedNode = resource.ancestors.last?.id.flatMap { PrimaryHold.node(of: $0, reader) }
         let facts = state.facts
         let lag = facts.runningPrimary.map { state.details(of: $0).lag } ?? [:]
         nodes = state.nodes.map { name in
@@ -99,7 +101,8 @@ package struct DatabaseOverview {
     package var others: [Node] { nodes.filter { $0.name != primary?.name } }
 
     package var advice: DatabaseAdvice {
-        DatabaseAdvice(id: id, primary: primary, others: others, mayEmptyTables: mayEmptyTables)
+        DatabaseAdvice(
+            id: id, primary: primary, others: others, mayEmptyTables: mayEmptyTables, awaitedNode: awaitedNode)
     }
 
     package func answers(to name: String) -> Bool { name == id || name == primitive }

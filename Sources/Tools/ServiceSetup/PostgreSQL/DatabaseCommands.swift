@@ -147,6 +147,7 @@ extension ConfigurationDraft {
         let own = "cli-prefer-\(id)" + ReplicationRecord.switchoverEnding
         removeConstraints { [own, "cli-prefer-\(id)"].contains($0.id) }
         guard let node else { return }
+        removeConstraints { $0.id == PrimaryHold.id(of: id) }
         let constraint = XMLElement(
             "rsc_location", ["id": own, "rsc": id, "role": "Promoted", "node": node, "score": "INFINITY"])
         configuration.withChild("constraints") { $0.append(.element(constraint)) }

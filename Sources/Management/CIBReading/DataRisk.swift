@@ -1,5 +1,3 @@
-package import CIBReading
-
 /// A loss of data that Lockstep refuses to bring about, unless it is in the cluster option `acknowledged-risks`.
 package enum DataRisk: String, CaseIterable {
     case unloggedTables = "unlogged-tables"
