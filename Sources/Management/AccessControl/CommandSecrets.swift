@@ -39,6 +39,18 @@ package enum CommandSecrets {
         return found.filter { value in !value.isEmpty && !["/", "$", "-"].contains { value.hasPrefix($0) } }
     }
 
+    /// Returns the arguments that could be a password or key, whatever they are called: those that mix letters with digits, and
+    /// look like no path, address or file name.
+    static func possibleKeys(in command: String) -> [String] {
+        words(of: command).dropFirst().compactMap { word in
+            let value = word.firstIndex(of: "=").map { String(word[$0...].dropFirst()) } ?? word
+            let isKey =
+                value.count >= 8 && value.contains(where: \.isLetter) && value.contains(where: \.isNumber)
+                && !value.hasPrefix("-") && !value.contains { "/.:$ ".contains($0) }
+            return isKey ? value : nil
+        }
+    }
+
     /// Returns a command with asterisks in place of all but its program, or a URL with them in place of its query.
     static func withoutArguments(_ command: String) -> String {
         let first: Substring = command.prefix { !$0.isWhitespace }

@@ -82,6 +82,7 @@ package struct SecretValues: Sendable {
     /// that have sensitive names, the passwords in URLs and commands, and the URLs of alerts.
     package static func passwords(in configuration: XMLElement) -> Set<String> {
         var (found, verdicts) = (Set<String>(), [String: Bool]())
+        var keys: Set<String> = []
         for section in configuration.children where ["resources", "alerts"].contains(section.name) {
             section.forEachDescendant { parent in
                 for element in parent.children {
@@ -94,6 +95,7 @@ package struct SecretValues: Sendable {
                     if section.name == "alerts", isWebURL(value) { found.formUnion(secretParts(ofWebhook: value)) }
                     if value.utf8.contains(UInt8(ascii: " ")), CommandSecrets.isCommand(name) {
                         found.formUnion(CommandSecrets.passwords(in: value))
+                        keys.formUnion(CommandSecrets.possibleKeys(in: value))
                     }
                     if verdicts[name] == nil { verdicts[name] = isSensitive(name) }
                     // The path of a key file is no secret, and an error message is useless without it.
@@ -103,7 +105,9 @@ package struct SecretValues: Sendable {
                 }
             }
         }
-        return found.filter(isDistinctive)
+        // The name of a node or resource is no secret, and no message could do without it.
+        if !keys.isEmpty { configuration.forEachDescendant { keys.subtract([$0.id, $0["uname"]].compactMap(\.self)) } }
+        return found.union(keys).filter(isDistinctive)
     }
 
     /// Returns whether a value is the URL of a web server. That of a webhook serves as its password.

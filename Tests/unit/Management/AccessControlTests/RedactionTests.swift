@@ -56,6 +56,16 @@ import XMLTree
         #expect(CommandSecrets.passwords(in: command) == ["red herring"])
     }
 
+    @Test func argumentThatLooksLikeAKeyIsMaskedWhateverItIsCalled() throws {
+        let configuration = try XMLElement(
+            parsing: """
+                <configuration><resources><primitive id="webshop1"><meta_attributes><nvpair name="health-check" \
+                value="probe -k hunter22 --id=Xy7Qq9zA webshop1 localhost 10.0.0.1:8080 /srv/shop2024 --retries10"/>\
+                </meta_attributes></primitive></resources></configuration>
+                """)
+        #expect(SecretValues.passwords(in: configuration) == ["hunter22", "Xy7Qq9zA"])
+    }
+
     @Test func textWithoutSecretsIsUnchanged() throws {
         var redaction = Redaction()
         redaction.learn(from: try XMLElement(parsing: #"<nvpair name="passive" value="true"/>"#))
