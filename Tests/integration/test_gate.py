@@ -90,8 +90,15 @@ def test_two_nodes_cannot_both_start_a_unit_by_hand(pair):
 def test_configured_unit_has_a_gate_and_none_is_left_behind(pair):
     n1, n2 = pair.hosts
     add_service(pair, "app")
+    add_service(pair, "vsftpd")
+    for host in pair.hosts:
+        host.add_unit("app.socket", "[Socket]\nListenStream=9000\n[Install]\nWantedBy=sockets.target\n")
+        host.sh("systemctl enable --now app.socket; systemctl enable vsftpd")
     pair.configure("primitive app systemd:app op monitor interval=10s\nlocation home app 10: n1")
+    n1.sh("crm --force configure primitive ftp ocf:heartbeat:vsftpd meta target-role=Stopped")
     eventually(lambda: gates(pair) == ["n1", "n2"], "the gates")
+    eventually(lambda: active_on(pair, "app.socket") == ["n1"], "the standby's socket to close")
+    eventually(lambda: all(host.run("systemctl", "is-enabled", "vsftpd").returncode for host in pair.hosts), "the package's unit to be disabled")
     n1.sh("crm resource meta app set start-gate false")
     eventually(lambda: gates(pair) == [], "the gates to go")
     n1.sh("crm resource meta app delete start-gate")

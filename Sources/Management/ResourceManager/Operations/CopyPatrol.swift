@@ -8,8 +8,8 @@ import XMLTree
 
 /// Looks for second copies of the resources that have no gate and send no events: those of agents and init scripts.
 ///
-/// It covers the resources that this node has stopped. It also covers init scripts and containers that have never run
-/// here, because packages and people start those on any node. It looks only while the resource is healthy on another
+/// It covers the resources that this node has stopped. It also covers init scripts, containers and packaged
+/// services that have never run here, because packages and people start those on any node. It looks only while the resource is healthy on another
 /// node, and its calls of the agent leave no trace in the history or the inventory.
 ///
 /// - Source: docs/explanation/recovery.md, "Second copies".
@@ -65,7 +65,8 @@ struct CopyPatrol: Sendable {
         }
         guard request.isProbe, result.code == .notRunning else { return [] }
         if let former { return watch(former.origin, alertUntil: former.alertUntil, at: now) }
-        return agent.standard != .ocf || agent == .container ? watch(request, alertUntil: now, at: now) : []
+        let mayAppear = agent == .container || agent.standard != .ocf || !agent.competingUnits.isEmpty
+        return mayAppear ? watch(request, alertUntil: now, at: now) : []
     }
 
     private mutating func watch(_ origin: OperationRequest, alertUntil: Instant, at now: Instant) -> [ComponentEffect] {

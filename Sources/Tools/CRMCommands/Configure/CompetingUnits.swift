@@ -1,40 +1,20 @@
 internal import APIClient
-package import Agents
+internal import Agents
 internal import Applications
-internal import CRMSyntax
+internal import CIBReading
+package import CRMSyntax
 package import CommandSession
+internal import NodeTasks
 internal import ToolSupport
-internal import XMLTree
+package import XMLTree
 
 // A service that the cluster manages must not also be started by systemd, or it would run on the wrong nodes.
 
-extension AgentReference {
-    /// The systemd units that start the same service as this agent, under the names that distributions use.
-    package var competingUnits: [String] {
-        switch standard {
-        case .systemd, .service, .lsb: [type]
-        case .ocf: Self.units[type] ?? []
-        default: []
-        }
-    }
-
-    private static let units = [
-        "apache": ["apache2", "httpd"], "nginx": ["nginx"], "mysql": ["mariadb", "mysql", "mysqld"],
-        "mariadb": ["mariadb"], "galera": ["mariadb", "mysql", "mysqld"], "pgsql": ["postgresql"],
-        "pgsqlms": ["postgresql"], "redis": ["redis-server", "redis"], "named": ["named", "bind9"],
-        "dhcpd": ["isc-dhcp-server", "dhcpd"], "nfsserver": ["nfs-server"], "postfix": ["postfix"],
-        "rabbitmq-cluster": ["rabbitmq-server"], "rabbitmq-server-ha": ["rabbitmq-server"], "vsftpd": ["vsftpd"],
-    ]
-}
-
 extension ConfigurationDraft {
-    /// The agents of the configured resources.
-    package var agents: [AgentReference] {
-        resourceIDs.compactMap(resource).filter { $0.name == "primitive" }.compactMap(agent)
-    }
+    package var primitiveElements: [XMLElement] { resourceIDs.compactMap(resource).filter { $0.name == "primitive" } }
 
     /// The systemd units that start the same services as the configured resources.
-    package var competingUnits: [String] { agents.flatMap(\.competingUnits).uniqued }
+    package var competingUnits: [String] { primitiveElements.compactMap(agent).flatMap(\.competingUnits).uniqued }
 }
 
 /// The units on this host that systemd would start at boot, although the cluster starts their service.
@@ -43,13 +23,17 @@ package struct CompetingUnits {
 
     package init(_ session: Session) { self.session = session }
 
-    /// Returns a warning for each unit that is enabled at boot on this host, and competes with one of these OCF agents. The
-    /// nodes disable the units of the other classes themselves.
-    package func warnings(about agents: [AgentReference?]) -> [String] {
-        let units = agents.flatMap { $0?.standard == .ocf ? $0?.competingUnits ?? [] : [] }.uniqued
+    /// Returns a warning for each unit that is enabled at boot on this host, and may compete with one of these primitives. The
+    /// nodes disable those that certainly do.
+    package func warnings(about primitives: [XMLElement]) -> [String] {
+        let units = primitives.flatMap { element -> [String] in
+            guard let agent = AgentReference(of: element), agent.standard == .ocf else { return [] }
+            let parameters = element.values(in: "instance_attributes").map { ($0.name, $0.value) }
+            return PackagedService.isMeant(by: Dictionary(parameters) { $1 }, of: agent) ? [] : agent.competingUnits
+        }.uniqued
         guard !units.isEmpty, hasServiceManager(session), session.place == .cluster else { return [] }
         return units.filter(isEnabledAtBoot).map {
-            "\($0) is started both by systemd at boot and by the cluster. On every node, run: systemctl disable \($0)"
+            "systemd starts \($0) at boot. If that is the cluster's instance, run on every node: systemctl disable \($0)"
         }
     }
 

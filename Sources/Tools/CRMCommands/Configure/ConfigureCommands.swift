@@ -252,7 +252,7 @@ private func addObject(_ words: [String], _ session: Session) throws(CommandFail
     var statement = try parseStatement(words)
     try AgentChecks(session).resolveAgent(&statement)
     try AgentChecks(session).requireAgent(of: statement.element)
-    for text in CompetingUnits(session).warnings(about: [AgentReference(of: statement.element)]) {
+    for text in CompetingUnits(session).warnings(about: [statement.element]) {
         session.console.warning(text)
     }
     if words.first == "ms" || words.first == "master" {

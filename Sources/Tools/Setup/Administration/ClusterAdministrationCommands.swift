@@ -131,7 +131,7 @@ private func showHealth(_ session: Session, _ arguments: Arguments) throws {
     problems += status.failures.map { "\($0.key) on \($0.node) failed" + ($0.exitReason.map { ": \($0)" } ?? "") }
     let members = status.nodes.filter { $0.kind == .member && $0.isOnline }.map(\.name)
     let (differences, silent) = comparedConfigurations(members, session)
-    problems += differences + CompetingUnits(session).warnings(about: draft.agents)
+    problems += differences + CompetingUnits(session).warnings(about: draft.primitiveElements)
     for problem in problems { session.console.error(problem) }
     if !silent.isEmpty {
         session.console.note(

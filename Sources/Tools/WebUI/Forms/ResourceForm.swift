@@ -140,6 +140,6 @@ extension ConfigurationDraft {
         var statement = statement
         statement.element.removeChildren { $0.children.isEmpty }
         try attributingFailure(to: "id") { try add(statement) }
-        notes += CompetingUnits(session).warnings(about: [AgentReference(of: statement.element)])
+        notes += CompetingUnits(session).warnings(about: [statement.element])
     }
 }

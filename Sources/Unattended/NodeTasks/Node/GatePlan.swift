@@ -21,8 +21,10 @@ struct GatePlan {
     private(set) var missingUnits: Set<String> = []
     /// The gated units that the cluster manages here, so that the boot must not ask for them.
     private(set) var managedUnits: [String] = []
-    /// The units of the init scripts that the cluster runs itself. They can have no gate, but the boot must not start them.
+    /// The units of the init scripts and agents that the cluster runs itself. They can have no gate, but the boot must not start them.
     private(set) var managedScripts: [String] = []
+    /// The gated sockets, paths and timers of the managed units that are stopped here, by unit.
+    private(set) var idleTriggers: [String: [String]] = [:]
     private(set) var findings: [NodeFinding] = []
 
     private let node: NodeView
@@ -58,13 +60,26 @@ struct GatePlan {
                 gates[name] = gates[unit]
                 gates[name]?.unit = name
             }
-            if isManaged { managedUnits.append(name) }
+            guard isManaged else { continue }
+            managedUnits.append(name)
+            guard isInCharge, !node.active.contains(primitive.id) else { continue }
+            idleTriggers[unit] = node.units.names(in: ["TriggeredBy"], of: unit).filter {
+                gates[$0]?.openers == [unit]
+            }
         }
         for each in primitives where each.isManaged && !isInMaintenance && node.instances[each.id] != nil {
-            guard let agent = AgentReference(of: each.element), [.lsb, .service].contains(agent.standard),
-                agent.isWellFormed, !agents.isUnit(agent), UnitGate.isWanted(for: each, unit: agent.unitName)
-            else { continue }
-            managedScripts.append(agent.unitName)
+            guard let agent = AgentReference(of: each.element), agent.isWellFormed else { continue }
+            if agent.standard == .ocf {
+                guard !agent.competingUnits.isEmpty, UnitGate.choice(in: each.meta) != false,
+                    PackagedService.isMeant(by: node.parameters(of: each), of: agent)
+                else { continue }
+                let units = agent.competingUnits.map { AgentReference(.systemd, $0).unitName }
+                managedScripts += units.filter { !resourceUnits.contains($0) }
+            } else if [.lsb, .service].contains(agent.standard), !agents.isUnit(agent),
+                UnitGate.isWanted(for: each, unit: agent.unitName)
+            {
+                managedScripts.append(agent.unitName)
+            }
         }
         addParts()
         admitEarlierGroupMembers(among: primitives)

@@ -17,6 +17,7 @@ struct GateUpdate {
     let node: NodeView
     /// One for each file that could not be changed, and for each start that a gate will refuse.
     private(set) var findings: [NodeFinding] = []
+    private var idleTriggers: [String: [String]] = [:]
 
     init(_ local: LocalNode) throws(CommandFailure) {
         guard local.hasServiceManager else {
@@ -39,9 +40,9 @@ struct GateUpdate {
         for gate in gates {
             if let cause = Self.write(plan.gates[gate.unit]?.text, to: gate.file, lock: lock) { report(gate, cause) }
         }
-        for (file, text) in MountOrder.dropIns(for: primitives, node.units) {
+        for (file, text) in MountOrder.dropIns(for: primitives, node) {
             guard let cause = Self.write(text, to: file, lock: lock),
-                let user = primitives.first(where: { !$0.requiredMounts.isEmpty })
+                let user = primitives.first(where: { !$0.requiredMounts.isEmpty }) ?? primitives.first
             else { continue }
             report(user.id, "its mounts cannot be ordered before \(file.unit) (\(cause))")
         }
@@ -53,6 +54,17 @@ struct GateUpdate {
         }
         if findings.isEmpty { disableAtBoot(plan, new: Set(plan.gates.keys).subtracting(present)) }
         findings += plan.findings
+        idleTriggers = plan.idleTriggers
+    }
+
+    /// Stops the triggers that were active before they had a gate, where their unit may not run. Such a socket would accept
+    /// clients and never serve them. A start of the unit must not come in between, so the cluster has to be idle.
+    func stopIdleTriggers() {
+        for (unit, triggers) in idleTriggers {
+            let active = triggers.filter { LocalUnits.state(of: $0)?.isAtRest == false }
+            guard !active.isEmpty, !StartGrant(of: unit).isGiven else { continue }
+            try? systemctl(["stop", "--"] + active)
+        }
     }
 
     /// Keeps the boot from asking for a unit and its triggers. Where the unit may not run, the triggers are stopped.

@@ -3,9 +3,12 @@ internal import CIBReading
 internal import JSONText
 internal import Linux
 internal import ResourceHost
+internal import XMLTree
 
 /// The drop-ins that make the `required-mounts` of all resources outlive them: the daemon joins the cluster only after
 /// systemd has tried to mount them, and a shutdown unmounts them only after the daemon has stopped the resources.
+///
+/// The same goes for Docker's daemon, without which its containers can be neither probed nor stopped in order.
 ///
 /// They only order. Asking for a mount could mount on every node what only one may have.
 ///
@@ -16,11 +19,12 @@ enum MountOrder {
     private static let followers = ["lockstepd.service", "corosync.service", "pacemaker.service", "multi-user.target"]
 
     /// Returns the content of both drop-ins, which is `nil` for one that is not needed.
-    static func dropIns(for primitives: [ConfiguredPrimitive], _ units: UnitSettings) -> [ManagedDropIn: String?] {
-        let mounts = Set(primitives.flatMap(\.requiredMounts).compactMap(unit)).sorted()
+    static func dropIns(for primitives: [ConfiguredPrimitive], _ node: NodeView) -> [ManagedDropIn: String?] {
+        let units = node.units
+        let mounts = Set(primitives.flatMap(\.requiredMounts).compactMap(unit)).sorted() + engines(in: node.reader)
         func text(_ mounts: [String]) -> String? {
             guard !mounts.isEmpty else { return nil }
-            let lines = ["# Lockstep keeps this file, for the required-mounts of its resources.", "[Unit]"]
+            let lines = ["# Lockstep keeps this file, for what its resources need until they have stopped.", "[Unit]"]
             return (lines + mounts.map { "After=\($0)" } + [""]).joined(separator: "\n")
         }
         units.read(mounts)
@@ -29,6 +33,18 @@ enum MountOrder {
                 mounts.filter { !followsDaemon($0, units) }),
             ManagedDropIn(unit: DropIn.handoverUnit, fileName: fileName): text(mounts),
         ]
+    }
+
+    /// Returns Docker's units if a resource needs them, unless the cluster stops them itself, and would wait for this order.
+    static func engines(in reader: ConfigurationReader) -> [String] {
+        var isNeeded = false
+        var isResource = false
+        reader.configuration.child("resources")?.forEachDescendant { element in
+            if element.name == "docker" { isNeeded = true }
+            guard let type = element["type"], ["docker", "containerd"].contains(where: type.hasPrefix) else { return }
+            if element["class"] == "ocf" { isNeeded = true } else { isResource = true }
+        }
+        return isNeeded && !isResource ? ["containerd.service", "docker.service"] : []
     }
 
     /// Returns the name of the unit that mounts a directory, or `nil` if there can be none.
