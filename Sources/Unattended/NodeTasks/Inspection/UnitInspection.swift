@@ -7,16 +7,15 @@ internal import NodeSupport
 struct UnitInspection {
     let name: String
     private let values: [String: String]
+    private let units: UnitSettings
 
     init(_ name: String, _ units: UnitSettings) throws(InspectionFailure) {
         guard let values = units[name] else {
             throw InspectionFailure(command: "systemctl show \(name)", cause: nil)
         }
-        (self.name, self.values) = (name, values)
-    }
-
-    private func words(_ properties: [String]) -> [String] {
-        properties.flatMap { values[$0]?.split(separator: " ") ?? [] }.map(String.init).uniqued
+        self.name = name
+        self.values = values
+        self.units = units
     }
 
     /// Returns why the cluster could not watch the unit, with the remedy.
@@ -34,9 +33,11 @@ struct UnitInspection {
     var isLoaded: Bool { values["LoadState"] == "loaded" }
 
     /// The units that systemd starts or stops together with this one.
-    var dependencies: [String] { words(UnitSettings.dependencies) }
+    var dependencies: [String] { units.names(in: UnitSettings.dependencies, of: name) }
 
-    var stateDirectories: [String] { words(["StateDirectory"]).map { "/var/lib/" + $0.prefix { $0 != ":" } } }
+    var stateDirectories: [String] {
+        units.names(in: ["StateDirectory"], of: name).map { "/var/lib/" + $0.prefix { $0 != ":" } }
+    }
 }
 
 /// Returns whether a unit belongs to the node rather than to an application.

@@ -84,7 +84,7 @@ struct UnitComponent {
             guard name != item, name.first?.isNumber == false,
                 name.allSatisfy({ $0.isAllowedInName && !"-.".contains($0) })
             else { throw entry.problem("has \"\(item)\" in saAmfCompCmdEnv, but NAME=VALUE is expected") }
-            variables.append(name + "=" + shellWord(item.dropFirst(name.count + 1)))
+            variables.append(name + "=" + quotedWord(item.dropFirst(name.count + 1)))
         }
         func command(_ program: Entry, _ arguments: Entry?) throws(AMFProblem) -> String {
             let path = program.value.hasPrefix("/") ? program.value : (directory ?? ".") + "/" + program.value
@@ -92,7 +92,7 @@ struct UnitComponent {
                 throw program.problem("must be an absolute path, unless clccli_path is one")
             }
             let words = [path[...]] + (arguments?.value.split(whereSeparator: \.isWhitespace) ?? [])
-            return (variables + ["exec"] + words.map(shellWord)).joined(separator: " ")
+            return (variables + ["exec"] + words.map(quotedWord)).joined(separator: " ")
         }
         parameters.instantiate = try command(
             entry.required("saAmfCompInstantiateCmd"), entry.setting("saAmfCompInstantiateCmdArgv"))
@@ -153,7 +153,7 @@ extension Entry {
 func distinguishedName(_ blocks: [Entry]) -> String { blocks.map { "\($0.key)=\($0.value)" }.joined(separator: ",") }
 
 /// Quotes a word, if necessary, for both the shell and crmsh syntax.
-func shellWord(_ word: Substring) -> String {
+func quotedWord(_ word: Substring) -> String {
     if !word.isEmpty, word.allSatisfy({ $0.isAllowedInName || "/:,=".contains($0) }) { return String(word) }
     return "'" + word.escaping(["'": "'\\''"]) + "'"
 }

@@ -71,7 +71,7 @@ extension ServiceGroup {
                 "op monitor interval=10s role=Unpromoted",
             ]
         let rules = zip(units, forms).map { unit, form in
-            "rule $role=Promoted \(PromotionScore.location(rank: form.rank)): #uname eq \(shellWord(unit.node[...]))"
+            "rule $role=Promoted \(PromotionScore.location(rank: form.rank)): #uname eq \(quotedWord(unit.node[...]))"
         }
         return clone(name, "AMFWorkload", forms.map(\.values), operations, "promotable=true clone-max=\(copies)")
             + zip(forms, rules).map { Statement("location", "\(name)-rank-\($0.rank)", ["\(name)-clone \($1)"]) }
@@ -82,9 +82,9 @@ extension ServiceGroup {
         _ name: String, _ agent: String, _ parameters: [Parameters], _ operations: [String], _ options: String
     ) -> [Statement] {
         func words(_ values: Parameters) -> String {
-            values.sorted { $0.key < $1.key }.map { "\($0.key)=\(shellWord($0.value[...]))" }.joined(separator: " ")
+            values.sorted { $0.key < $1.key }.map { "\($0.key)=\(quotedWord($0.value[...]))" }.joined(separator: " ")
         }
-        let nodes = units.map { shellWord($0.node[...]) }
+        let nodes = units.map { quotedWord($0.node[...]) }
         let shared = parameters[0].filter { pair in parameters.allSatisfy { $0[pair.key] == pair.value } }
         var clauses = ["ocf:lockstep:\(agent)"]
         for (node, values) in zip(nodes, parameters) where values != shared {
