@@ -208,7 +208,21 @@ def test_application_never_starts_on_the_directory_below_its_mount(pair):
     assert "stays on n1" in words(n1, "crm protect --command 'touch /var/lib/queue/$(hostname).db; sleep 7005' --name shy --needs disk", status=107)
     assert "shy: running on n1; stays on n1 with its data" in words(n1, "crm status")
     n1.sh("crm --force unprotect shy; rm /var/lib/queue/n1.db")
+    digest = "mkdir -p /var/lib/queue/$(hostname | md5sum | cut -c-12); touch /var/lib/queue/$(hostname | md5sum | cut -c-12)/mail; sleep 7006"
+    assert "another name on n1" in words(n1, f"crm protect --command '{digest}' --name hashed --needs disk --check 'pgrep -fx sleep.7006' --try", status=1)
+    assert "hashed runs only on n1" in words(n1, "crm protect hashed; crm status")
+    n1.sh("crm --force unprotect hashed; rm -r /var/lib/queue/*")
+
     n1.sh("crm protect queue --needs disk")
+    # No check has seen the name yet, so it is the other node that refuses.
+    n1.sh("crm resource meta queue set readiness-check false; touch /var/lib/queue/n1.db; crm resource move disk n2; crm_resource --wait")
+    assert "n1.db is named after n1" in words(n1, "crm status") and active_on(pair, "queue") != ["n2"]
+    n1.sh("crm resource clear disk; crm --wait resource move disk n1; crm --wait resource cleanup queue; crm resource clear disk")
+    first = process(n1, "queue")
+    n1.sh("crm resource meta queue delete readiness-check")
+    wait_for_status(n1, "is kept from moving")
+    assert "stays on n1 with its data" in words(n1, "crm check survive n1", status=1) and process(n1, "queue") == first
+    n1.sh("rm /var/lib/queue/n1.db; crm protect queue")
     first = process(n1, "queue")
     n1.sh("crm --wait maintenance on queue; crm node standby n1; crm_resource --wait")
     assert (process(n1, "queue"), pair.locations("disk")) == (first, ["n1"])

@@ -74,6 +74,8 @@ package struct AgentInvocation: Sendable, Equatable {
     package var isBuiltInAddress = false
     /// The mount points without which this start must fail instead of running.
     package var requiredMounts: [String] = []
+    /// The node that the application comes from, if this start must fail when data in those mounts is named after it.
+    package var formerHost: String?
     /// What this run means for the processes of a resource, or `nil` if it is not an OCF or LSB agent's operation.
     package var containment: ProcessContainment?
     /// The directories of the control groups that the process joins before it executes the agent.

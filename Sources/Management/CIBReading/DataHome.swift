@@ -10,6 +10,18 @@ package struct DataHome: Equatable, Sendable {
     /// The endings of the IDs of the two constraints.
     package static let ending = "-stays-with-its-data", holdEnding = "-waits-for-its-data"
 
+    /// Returns the ID of the constraint with which a failover trial moves an application.
+    package static func trialConstraint(of resource: String) -> String { "cli-prefer-\(resource)-for-trial" }
+
+    /// Returns the constraint that keeps a resource on a node.
+    package static func constraint(keeping resource: String, on node: String) -> XMLElement {
+        let id = resource + ending
+        let elsewhere = XMLElement(
+            "expression", ["id": id + "-rule-expression", "attribute": "#uname", "operation": "ne", "value": node])
+        let rule = XMLElement("rule", ["id": id + "-rule", "score": "-INFINITY"], children: [elsewhere])
+        return XMLElement("rsc_location", ["id": id, "rsc": resource], children: [rule])
+    }
+
     /// The ID of the constraint, which stays the same if the resource is renamed.
     package let id: String
     package let resource: String

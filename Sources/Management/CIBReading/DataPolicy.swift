@@ -1,3 +1,6 @@
+internal import Basics
+internal import XMLTree
+
 /// What the administrator has declared about an application's data. It is the value of the meta-attribute `data-policy`,
 /// which also marks a primitive as an application.
 ///
@@ -24,6 +27,12 @@ extension ConfiguredPrimitive {
     package var requiredMounts: [String] {
         meta["required-mounts"]?.split(whereSeparator: \.isWhitespace).map(String.init) ?? []
     }
+
+    /// Whether another node is expected to continue with the same files, which must then not be named after a host.
+    package var needsFixedNames: Bool {
+        [.shared, .fileSystem].contains(meta[DataPolicy.attribute].flatMap(DataPolicy.init(word:))) && !isCloned
+            && TextValue.boolean(meta["ignore-host-name"]) != true
+    }
 }
 
 /// The permanent node attribute that names the applications that last ran on a node. The DC writes it, because the
@@ -34,5 +43,14 @@ package enum LastRan {
     /// Returns the IDs of the primitives in the attribute's value.
     package static func applications(in value: String?) -> [String] {
         value?.split(separator: " ").map(String.init) ?? []
+    }
+}
+
+extension ConfigurationReader {
+    /// Returns the node on which an application runs or ran last.
+    package func lastNode(of id: String) -> String? {
+        nodes.first {
+            LastRan.applications(in: values(of: $0, in: "instance_attributes")[LastRan.attribute]).contains(id)
+        }?["uname"]
     }
 }

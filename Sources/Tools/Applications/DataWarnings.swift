@@ -17,11 +17,12 @@ extension Application {
     ///
     /// - Parameter path: The detail of a finding `hostNamedData`.
     package func hostNameProblem(_ path: String) -> (cause: String, remedy: String) {
-        (
-            "\(path) is named after a host, so \(id) may start without its data on another node",
-            "Give \(id) a name that is the same on all nodes, such as RabbitMQ's NODENAME=rabbit@localhost, and move its "
-                + "data to that name. If it does not depend on the name, add --ignore-host-name"
-        )
+        ("\(path) is named after a host, so \(id) may start without its data on another node", hostNameRemedy)
+    }
+
+    package var hostNameRemedy: String {
+        "Give \(id) a name that is the same on all nodes, such as RabbitMQ's NODENAME=rabbit@localhost, and move its "
+            + "data to that name. If it does not depend on the name, add --ignore-host-name"
     }
 
     /// Returns the status warnings about data that it lacks, or would not find after a move.
@@ -32,7 +33,14 @@ extension Application {
                 "\(cause)\(home == nil ? "" : ", and is kept from moving"). \(remedy) to: \(programName) protect \(id)"
         }
         guard let home else { return lines }
-        if awaitsData {
+        if [.shared, .fileSystem].contains(dataPolicy) {
+            guard lines.isEmpty else { return lines }
+            let trial = catalog.failoverRecord(of: id)?.failedNodes.isEmpty == false ? " --try" : ""
+            lines.append(
+                "\(id) \(awaitsData ? "stays stopped" : "runs only on \(home)"), because its data was named after "
+                    + "\(awaitsData ? "the former \(home)" : "that host"). Once it has a fixed name, run: "
+                    + "\(programName) protect \(id)\(trial)")
+        } else if awaitsData {
             lines.append(
                 "\(id) stays stopped, because \(home) has been replaced or reinstalled. "
                     + restoreAdvice(on: home, programName: programName))
@@ -51,13 +59,14 @@ extension ApplicationCatalog {
         let nodes = reader.nodes.count { $0["type"] != "remote" }
         return primitives.filter { each in
             each.element["type"] == "mysql" && !each.isCloned && each.meta[DataPolicy.attribute] == nil
+                && each.requiredMounts.isEmpty
                 && Set(reader.parameterValues(of: each).keys).isDisjoint(with: ["datadir", "config"])
                 && !companions(of: each.id).flatMap(primitives).contains { $0.element["type"] == "Filesystem" }
                 && nodes - reader.bannedNodes(of: each).count > 1
         }.map {
             "\($0.id) would move without /var/lib/mysql, and serve another node's databases. Put that on a Filesystem resource "
                 + "in its group, or ban \($0.id) from the other nodes. If all nodes mount the same storage there, run: "
-                + "\(programName) resource meta \($0.id) set data-policy shared"
+                + "\(programName) resource meta \($0.id) set required-mounts MOUNT-POINT"
         }
     }
 }

@@ -32,6 +32,7 @@ package enum NodeRequest {
     case notify(delivery: String)
     /// The password stays out of the parameters, because it is never needed.
     case database(DatabaseTask, parameters: [String: String])
+    case listData([String])
     case listFiles([String])
     case readFile(String)
     case writeFile(RequiredFile, content: [UInt8], under: String)
@@ -53,6 +54,7 @@ package enum NodeRequest {
                 input: JSON.object(
                     parameters.filter { $0.key != "password" }.map { JSON.Member($0.key, .string($0.value)) }
                 ).text)
+        case .listData(let directories): NodeTask(.listData, directories)
         case .listFiles(let paths): NodeTask(.listFiles, paths)
         case .readFile(let path): NodeTask(.readFile, [path])
         case .writeFile(let file, let content, let top):
@@ -87,6 +89,7 @@ package enum NodeRequest {
             self = .database(
                 try need(DatabaseTask(words: task.arguments)),
                 parameters: DatabaseSettings.names.reduce(into: [:]) { $0[$1] = json[$1]?.string })
+        case .listData: self = .listData(task.arguments)
         case .listFiles: self = .listFiles(task.arguments)
         case .readFile: self = .readFile(first)
         case .writeFile:

@@ -36,6 +36,8 @@ package struct NodeFinding: Sendable, Equatable {
         package static let obstacle = Kind(rawValue: "obstacle")
         /// The detail is a digest of an application's definition, unit, program and named files on the node.
         package static let fingerprint = Kind(rawValue: "fingerprint")
+        /// The detail is a path in an application's storage that is named after a host.
+        package static let hostNamedData = Kind(rawValue: "host_named_data")
         /// The application is running, or the address is assigned. Only the task `inspect` reports this and the next three.
         package static let running = Kind(rawValue: "running")
         package static let unhealthy = Kind(rawValue: "unhealthy")

@@ -4,9 +4,22 @@ internal import Linux
 extension AgentInvocation {
     /// The outcome of a start that must not run, because it would find the directory below a mount. This does not block.
     package var refusalForMissingMount: AgentOutcome? {
-        guard let missing = unmounted(requiredMounts).first else { return nil }
-        let reason = "\(missing) is not mounted, and is one of its required-mounts"
-        return AgentOutcome(.exited(1), errorOutput: executables.isEmpty ? reason : "ocf-exit-reason:" + reason)
+        unmounted(requiredMounts).first.map { refusal("\($0) is not mounted, and is one of its required-mounts") }
+    }
+
+    /// The outcome of a start that must not run, because it would not look for its data under the name that it has. This
+    /// can block.
+    package var refusalForHostNamedData: AgentOutcome? {
+        guard let formerHost, let path = HostNamedData(names: [formerHost]).first(under: requiredMounts) else {
+            return nil
+        }
+        return refusal(
+            "\(printable(path)) is named after \(formerHost), so it would start empty here. If the name does not "
+                + "matter, protect it with --ignore-host-name")
+    }
+
+    private func refusal(_ reason: String) -> AgentOutcome {
+        AgentOutcome(.exited(1), errorOutput: executables.isEmpty ? reason : "ocf-exit-reason:" + reason)
     }
 }
 

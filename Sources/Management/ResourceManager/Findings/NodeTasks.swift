@@ -131,7 +131,8 @@ struct NodeTasks: Sendable {
     {
         let isSuccess = outcome.ending == .exited(0) && !outcome.isTruncated
         func readinessFindings() -> [ComponentEffect] {
-            NodeFinding.list(parsing: isSuccess ? outcome.output : "").map { [.findings(.readiness, $0)] } ?? []
+            guard let findings = NodeFinding.list(parsing: isSuccess ? outcome.output : "") else { return [] }
+            return [.findings(.readiness, findings)] + HostBoundData.keepInPlace(findings, in: cluster)
         }
         switch running.removeValue(forKey: run) {
         case nil: return []

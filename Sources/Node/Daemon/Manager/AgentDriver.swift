@@ -61,6 +61,9 @@ final class AgentDriver {
     /// The delay before retrying a failed write of a secret.
     private static let retryInterval = Duration.seconds(5)
 
+    /// How long a start waits for the search of its data, which looks at the top levels first.
+    private static let searchLimit = Duration.seconds(2)
+
     let ending = ShutdownFlag()
     private let secrets: SecretCache
     private let secretsDisk: WorkQueue
@@ -111,6 +114,7 @@ final class AgentDriver {
         case .run(let run, let invocation):
             guard !ending.hasBegun else { return }
             if let refusal = invocation.refusalForMissingMount { return callbacks.finished(run, refusal) }
+            if invocation.formerHost != nil { return searchData(before: run, invocation) }
             if invocation.isBuiltInAddress { return virtualAddresses.run(run, invocation) }
             if let check = invocation.urlCheck { return checks.run(run, check, timeout: invocation.timeout) }
             if invocation.initScript != nil, invocation.unitOperation != nil { return resolveService(run, invocation) }
@@ -134,6 +138,23 @@ final class AgentDriver {
             checks.close()
             containment.close()
         }
+    }
+
+    /// Starts an application unless its data is named after another node. Each search has its own thread, because its storage
+    /// may hang.
+    private func searchData(before run: AgentRun, _ invocation: AgentInvocation) {
+        var isDecided = false
+        let mailbox = loop.makeMailbox { [unowned self] (refusal: AgentOutcome?) in
+            guard !isDecided else { return }
+            isDecided = true
+            if let refusal { return callbacks.finished(run, refusal) }
+            var searched = invocation
+            searched.formerHost = nil
+            receive(.run(run, searched))
+        }
+        let searcher = try? WorkQueue(name: "data search")
+        searcher?.submit { mailbox.post(invocation.refusalForHostNamedData) }
+        loop.schedule(after: Self.searchLimit) { withExtendedLifetime(searcher) { mailbox.post(nil) } }
     }
 
     /// Runs an operation of the class `service` with either its init script or its unit. Looking for them may block.

@@ -42,6 +42,15 @@ extension ConfigurationDraft {
         }
     }
 
+    /// Keeps an application on the node after which its data is named.
+    mutating func keep(_ id: String, on node: String) throws(CommandFailure) {
+        guard var application = catalog.application(id) else { return }
+        application.home = node
+        try write(application)
+        // Its daemon may have written the constraint already.
+        try set(["migration-threshold": "INFINITY"], in: "meta_attributes", of: id)
+    }
+
     mutating func add(_ words: String...) throws(CommandFailure) { try add(try parseStatement(words)) }
 
     mutating func set(_ values: KeyValuePairs<String, String?>, in kind: String, of id: String) throws(CommandFailure) {
@@ -100,7 +109,7 @@ extension ConfigurationDraft {
         // A ban from its only node would keep it down.
         try set(["migration-threshold": application.home.map { _ in "INFINITY" }], in: "meta_attributes", of: id)
         guard let home = application.home else { return }
-        try add("location", id + DataHome.ending, id, "rule", "-inf:", "#uname", "ne", home)
+        configuration.withChild("constraints") { $0.append(.element(DataHome.constraint(keeping: id, on: home))) }
         guard application.awaitsData else { return }
         removeConstraints(where: holds.contains)
         try add("location", id + DataHome.holdEnding, id, "-inf:", home)

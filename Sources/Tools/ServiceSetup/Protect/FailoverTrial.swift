@@ -21,6 +21,8 @@ struct FailoverTrial {
     /// The application does not work on a node.
     private struct Failure: Error {
         let cause: String
+        /// Whether it would start without its data anywhere but on its first node.
+        var isBoundToHost = false
     }
 
     /// How long one move may take.
@@ -39,7 +41,7 @@ struct FailoverTrial {
     /// All primitives that the moves disturb.
     private var affected: Set<String>
     private var id: String { application.id }
-    private var constraint: String { "cli-prefer-\(id)-for-trial" }
+    private var constraint: String { DataHome.trialConstraint(of: id) }
 
     /// Asks the scheduler where the application can move, without moving anything.
     init(_ application: Application, _ client: TrialClient, _ session: Session) throws {
@@ -104,11 +106,14 @@ struct FailoverTrial {
         let addresses = try application.addresses.map(\.ip).filter {
             try client.problem(from: targets[0], with: [$0]) == nil
         }
+        var names = DerivedNames()
+        try noteData(on: origin, in: &names)
         for (source, node) in zip([origin] + targets, targets + [origin]) {
             do {
                 let outage = try move(to: node, watchedFrom: source, since: earlier)
                 if let problem = try client.problem(from: source, with: addresses) { throw Failure(cause: problem) }
                 try requireSameData(on: node)
+                try noteData(on: node, in: &names)
                 let measurement = try StartMeasurement(of: id, session)
                 let start =
                     application.isOnAllNodes
@@ -118,6 +123,10 @@ struct FailoverTrial {
                     "  \(source) to \(node): \(effect) for up to \(Self.text(outage))\(start ?? "")")
                 try measurement?.record(session)
             } catch { try giveUp(on: node, error, since: earlier) }
+        }
+        if let path = names.pathOfSecondNode {
+            let cause = "it has used \(printable(path)) there, and another name on \(origin)"
+            try giveUp(on: targets[0], Failure(cause: cause, isBoundToHost: true), since: earlier)
         }
         let nodes = [origin] + targets
         let fingerprints = readinessFindings(of: nodes, session).fingerprints(of: id)
@@ -134,7 +143,12 @@ struct FailoverTrial {
         guard let path = findings.first(where: { $0.kind == .hostNamedData && $0.subject == id })?.detail else {
             return
         }
-        throw Failure(cause: application.hostNameProblem(path).cause)
+        throw Failure(cause: application.hostNameProblem(path).cause, isBoundToHost: true)
+    }
+
+    private func noteData(on node: String, in names: inout DerivedNames) throws {
+        guard application.needsFixedNames, !application.mounts.isEmpty else { return }
+        names.note(listing: try session.connection().ask(node, .listData(application.mounts)))
     }
 
     /// Returns the longest time between two signs of life.
@@ -192,6 +206,13 @@ struct FailoverTrial {
             return quiet == 5
         }
         try finish(failure.map { _ in [node: FailoverRecord.failure] })
+        if failure?.isBoundToHost == true {
+            session.editor.invalidateCachedCIB()
+            try session.editor.edit(checks: false) { draft throws(CommandFailure) in try draft.keep(id, on: origin) }
+            session.console.hint(
+                "\(id) stays on \(origin). \(application.hostNameRemedy) to: \(session.programName) protect \(id) --try"
+            )
+        }
         var status = try session.cluster.status()
         let places = status.places(of: subject).map(\.node)
         status.failures = newFailures(in: status, since: earlier)

@@ -24,10 +24,15 @@ struct ProtectPlanner {
     private let activity: NodeStatus
     private var id: String { application.id }
 
-    init(_ request: ProtectRequest, _ activity: NodeStatus, _ session: Session) {
+    init(_ request: ProtectRequest, wantsTrial: Bool, _ activity: NodeStatus, _ session: Session) {
         (existing, application, dataPaths) = (request.existing, request.wanted, request.dataPaths)
         (self.activity, self.session) = (activity, session)
-        if application.dataPolicy != .local { (application.home, application.awaitsData) = (nil, false) }
+        guard application.dataPolicy != .local else { return }
+        // Only another trial can show that a name which no search recognizes has been fixed.
+        let hasFailedTrial = (try? session.editor.draft())?.catalog.failoverRecord(of: id)?.failedNodes.isEmpty == false
+        if hasFailedTrial, !wantsTrial, application.needsFixedNames, existing?.needsFixedNames == true { return }
+        application.home = nil
+        application.awaitsData = false
     }
 
     /// Makes the planned change in a draft.
@@ -82,7 +87,9 @@ struct ProtectPlanner {
             try addDependencies(survey)
             survey = try examine()
         }
-        let (home, declared) = (survey.place ?? catalog.lastNode(of: id) ?? activity.node, survey.all(.declaredData))
+        let (home, declared) = (
+            survey.place ?? catalog.reader.lastNode(of: id) ?? activity.node, survey.all(.declaredData)
+        )
         application.dataPolicy =
             try application.dataPolicy
             ?? DataDecision(application: application, declared: declared, home: home).ask(on: session.console)

@@ -26,7 +26,9 @@ struct ProtectProcedure: SetupProcedure {
     init(_ arguments: Arguments, _ session: Session) throws {
         let wanted = try ProtectRequest(arguments, try session.editor.draft().catalog, session)
         let activity = try requireWorkingCluster(for: "protecting an application", session)
-        (self.session, self.activity, planner) = (session, activity, ProtectPlanner(wanted, activity, session))
+        self.session = session
+        self.activity = activity
+        planner = ProtectPlanner(wanted, wantsTrial: arguments.has("try"), activity, session)
         (showsConfiguration, wantsTrial, request) = (
             arguments.has("show-config"), arguments.has("try"), wanted.clientRequest
         )
@@ -109,11 +111,8 @@ struct ProtectProcedure: SetupProcedure {
         }
         // The survey could not see data that only the first start has created.
         guard let (node, finding) = findings.first(where: { $0.finding.kind == .hostNamedData }) else { return }
-        try session.editor.edit(checks: false) { draft throws(CommandFailure) in
-            guard var application = draft.catalog.application(id) else { return }
-            application.home = node
-            try draft.write(application)
-        }
+        session.editor.invalidateCachedCIB()
+        try session.editor.edit(checks: false) { draft throws(CommandFailure) in try draft.keep(id, on: node) }
         let (cause, remedy) = planner.application.hostNameProblem(finding.detail)
         throw CommandFailure(
             .unsafe, "\(cause). It keeps running, but stays on \(node)",

@@ -75,7 +75,7 @@ package struct UnprotectProcedure: SetupProcedure {
             )
         }
         (self.session, self.id, workload, lastNode) = (
-            session, id, catalog.application(id)?.workload, catalog.lastNode(of: id)
+            session, id, catalog.application(id)?.workload, catalog.reader.lastNode(of: id)
         )
         needs = catalog.application(id)?.needs.filter { catalog.primitive($0)?.known.isAddress != true } ?? []
         nodes = status.places(of: id).map(\.node).uniqued.sorted()

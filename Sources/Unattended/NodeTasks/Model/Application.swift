@@ -206,13 +206,6 @@ package struct ApplicationCatalog {
         return own.map(outermost).uniqued.filter { primitives(in: $0).map(\.id).allSatisfy(own.contains) }
     }
 
-    /// Returns the node on which an application runs or ran last.
-    package func lastNode(of id: String) -> String? {
-        reader.nodes.first {
-            LastRan.applications(in: reader.values(of: $0, in: "instance_attributes")[LastRan.attribute]).contains(id)
-        }?["uname"]
-    }
-
     /// Returns the ID of the primitive that manages a unit.
     package func resource(ofUnit unit: String) -> String? {
         primitives.first {

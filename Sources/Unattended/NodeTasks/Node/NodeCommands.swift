@@ -46,6 +46,7 @@ package func perform(_ request: NodeRequest, _ local: LocalNode) throws -> Strin
         return try NodeLog(local).lastLines(of: instance, before: time).joined(separator: "\n")
     case .readiness:
         let gates = try GateUpdate(local)
+        gates.stopIdleTriggers()
         let findings =
             gates.findings + ServedCertificate.findings(root: local.root, at: WallTime.now().seconds)
             + ReadinessCheck(local, gates.node).findings()
@@ -65,6 +66,9 @@ package func perform(_ request: NodeRequest, _ local: LocalNode) throws -> Strin
     case .unit(let change, let unit): return try changeUnit(unit, change, local)
     case .notify(let delivery): try deliverNotice(delivery, local)
     case .database(let task, let parameters): return try task.perform(parameters, local).text
+    case .listData(let directories):
+        let times = HostNamedData.changeTimes(under: directories)
+        return JSON.array(times.map { .object(["path": .string($0.key), "changed": .integer($0.value)]) }).text
     case .listFiles(let paths):
         if let refusal = paths.compactMap(RequiredFile.refusal).first { throw CommandFailure(.failure, refusal) }
         return JSON.array(RequiredFile.all(under: paths).map(\.json)).text

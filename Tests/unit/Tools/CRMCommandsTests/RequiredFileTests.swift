@@ -94,18 +94,12 @@ import Testing
         }
     }
 
-    @Test(
-        arguments: [
-            ("mnesia/rabbit@n1/messages", "mnesia/rabbit@n1"), ("queue-N2.db", "queue-N2.db"), ("n10/plan1", nil),
-            ("mysql/n1.pid", nil), ("n1-bin.000001", nil), ("n1.log.1", nil), ("ann/cur/17.M2P3.n1:2,S", nil),
-        ] as [(String, String?)])
-    func dataThatIsNamedAfterAHostIsFound(file: String, found: String?) throws {
-        try withDirectory { top in
-            try Directory.create(parentDirectory(of: "\(top)/data/\(file)"), mode: 0o755, parentMode: 0o755)
-            try File.write([1], to: "\(top)/data/\(file)")
-            #expect(
-                HostNamedData(names: ["n1", "n2"]).first(under: [top + "/data"]) == found.map { "\(top)/data/\($0)" })
-        }
+    @Test(arguments: [
+        ([:], true), (["configfile": "/etc/nginx/nginx.conf"], true), (["configfile": "/srv/n.conf"], false),
+    ])
+    func onlyThePackagesOwnInstanceCompetesWithItsUnit(parameters: [String: String], competes: Bool) {
+        let agent = AgentReference(.ocf, provider: "heartbeat", "nginx")
+        #expect(PackagedService.isMeant(by: parameters, of: agent) == competes)
     }
 
     @Test func outputCannotControlTheTerminal() {

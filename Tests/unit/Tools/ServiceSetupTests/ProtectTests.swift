@@ -116,6 +116,36 @@ extension ConfigurationDraft {
         #expect(draft.ties == ["group g-a a-vip a"])
     }
 
+    @Test(arguments: [
+        (["primitive c ocf:heartbeat:docker"], true), (["primitive c ocf:heartbeat:podman"], false),
+        (["primitive c ocf:heartbeat:docker", "primitive engine systemd:docker"], false),
+    ])
+    func dockerOutlivesTheContainersThatTheClusterStops(statements: [String], isOrdered: Bool) throws {
+        let reader = ConfigurationReader(try configuration(statements).configuration)
+        #expect(MountOrder.engines(in: reader).contains("docker.service") == isOrdered)
+    }
+
+    /// Each stay lists names with the times of their last changes.
+    @Test(
+        arguments: [
+            ([["q-3fa9c1": 1], ["q-3fa9c1": 2, "q-77b0de": 3], ["q-3fa9c1": 5, "q-77b0de": 4]], "q-77b0de"),
+            (
+                [
+                    ["3fa9c1": 1, "3fa9c1/m": 1], ["3fa9c1": 1, "3fa9c1/m": 1, "77b0de": 3],
+                    ["3fa9c1": 1, "3fa9c1/m": 1, "77b0de": 3],
+                ], "77b0de"
+            ),
+            ([["3fa9c1": 2, "77b0de": 1], ["3fa9c1": 2, "77b0de": 3], ["3fa9c1": 4, "77b0de": 3]], "77b0de"),
+            ([["000001": 1], ["000001": 2, "000002": 3], ["000001": 2, "000002": 5]], nil),
+            ([["000001": 1], ["000001": 2, "000002": 3], ["000001": 6, "000002": 4, "000003": 5]], nil),
+            ([["file0": 2, "file1": 1], ["file0": 2, "file1": 3], ["file0": 4, "file1": 3]], nil),
+        ] as [([[String: Int64]], String?)])
+    func trialFindsNamesThatFollowTheNode(stays: [[String: Int64]], found: String?) {
+        var names = DerivedNames()
+        for stay in stays { names.note(Dictionary(uniqueKeysWithValues: stay.map { ("/srv/" + $0.key, $0.value) })) }
+        #expect(names.pathOfSecondNode == found.map { "/srv/" + $0 })
+    }
+
     @Test func databaseIsNotRenamedAwayFromItsRecord() throws {
         var draft = try configuration(["primitive old ocf:lockstep:PostgreSQL"])
         #expect(throws: CommandFailure.self) { try draft.rename("old", to: "new") }
@@ -125,7 +155,7 @@ extension ConfigurationDraft {
         var draft = try configuration(["node 1: n1 attributes lockstep-last-ran=a"])
         try draft.protect("a")
         try draft.rename("a", to: "b")
-        #expect(draft.catalog.lastNode(of: "b") == "n1")
+        #expect(draft.catalog.reader.lastNode(of: "b") == "n1")
     }
 
     @Test func applicationFollowsADatabaseWithoutHavingASay() throws {
