@@ -112,6 +112,9 @@ struct OperationRunner: Sendable {
         case .run(let id, var invocation):
             if let action = invocation.resourceAction, action.operation == "start" {
                 invocation.requiredMounts = requiredMounts[baseName(action.resource)] ?? []
+                if remote == nil, !invocation.requiredMounts.isEmpty {
+                    invocation.formerHost = HostBoundData.formerHost(of: action.resource, in: cluster)
+                }
             }
             if invocation.unitOperation?.resource != nil {
                 invocation.unitOperation?.resourceUnits = units.configuredUnits

@@ -80,7 +80,7 @@ private func chosen(_ arguments: Arguments) throws(CommandFailure) -> ServiceScr
 }
 
 private func lines(_ arguments: Arguments, _ session: Session) throws(CommandFailure) -> [[String]] {
-    let script = try chosen(arguments)
+    let script = try chosen(arguments).preferringUnit(arguments.words, session)
     return try script.lines(Array(arguments.words.dropFirst())) { (id, isOnAllNodes) throws(CommandFailure) in
         // To run a server on all nodes at once is to say that each has its own files.
         guard session.console.isTerminal || !isOnAllNodes else {
