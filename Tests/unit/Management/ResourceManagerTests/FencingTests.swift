@@ -53,6 +53,32 @@ import XMLTree
         #expect(cluster.operations.contains("n2 fences n1"))
     }
 
+    /// `web` can move, and each job is pinned to the lost node. The addresses go with the first job.
+    @Test(arguments: [
+        (priorities: [0], addresses: 0, waits: false), ([0], 2, false), ([-1, -1], 0, false), ([1], 0, true),
+        ([0, 0], 0, true),
+    ])
+    func pinnedResourcesDelayFencingOnlyIfTheyOutweighTheOthers(priorities: [Int], addresses: Int, waits: Bool) throws {
+        let cluster = try fencedCluster(2)
+        for (number, priority) in priorities.enumerated() {
+            let members = (0...(number == 0 ? addresses : 0)).map {
+                "<primitive id='job\(number)-\($0)' class='ocf' provider='lockstep' type='Dummy'/>"
+            }
+            let group = """
+                <group id='job\(number)'><meta_attributes id='m\(number)'>\
+                <nvpair id='p\(number)' name='priority' value='\(priority)'/></meta_attributes>\(members.joined())</group>
+                """
+            try cluster.configure(1, group, in: .resources)
+            let ban = "<rsc_location id='b\(number)' rsc='job\(number)' node='n2' score='-INFINITY'/>"
+            try cluster.configure(1, ban, in: .constraints)
+        }
+        cluster.run(.seconds(1))
+        #expect(cluster.nodes[0].active.isSuperset(of: ["web", "job0-0"]))
+        cluster.crash(1)
+        cluster.run(.seconds(5))
+        #expect(cluster.nodes[1].active.contains("web") != waits)
+    }
+
     @Test func nodeWithAMajorityFencesAtOnceEvenIfItCouldNotTakeOver() throws {
         let cluster = try fencedCluster(3)
         for node in ["n2", "n3"] {
