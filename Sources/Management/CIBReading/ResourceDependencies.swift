@@ -6,8 +6,7 @@ package import XMLTree
 /// colocation, ordering, ticket or tag links them, directly or indirectly. The code calls such a set a component, as in
 /// "connected component" of a graph.
 ///
-/// While an action of an earlier transition is still running, only the resources in the same set wait for it. All other
-/// resources are recovered immediately.
+/// An unexpected result outdates the plan only for the resources in the same set.
 package struct ResourceDependencies: Sendable {
     /// Each resource's index into `parents`, which is a union-find forest.
     private var componentOf: [String: Int] = [:]

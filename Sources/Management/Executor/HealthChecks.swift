@@ -5,8 +5,8 @@ internal import XMLTree
 /// Continues the successful starts and recurring monitors of resources with their health checks.
 ///
 /// A start ends when the check passes, when the startup period is over, or when the agent's monitor finds that the
-/// service has died. A monitor fails after `fall` failed checks in a row. Probes run no check, so that a service which
-/// is merely unwell is never taken for stopped.
+/// service has died. A stop makes the executor give it up, without a result. A monitor fails after `fall` failed checks
+/// in a row. Probes run no check, so that a service which is merely unwell is never taken for stopped.
 ///
 /// - Source: docs/reference/resource-checks.md, "Health checks".
 struct HealthChecks: Sendable {
@@ -49,6 +49,9 @@ struct HealthChecks: Sendable {
 
     /// Returns whether a resource's last check has failed, whether or not that has counted.
     func isFailing(_ resource: String) -> Bool { counts[resource]?.hasJustFailed == true }
+
+    /// Returns the run of a resource whose agent has succeeded, and that only awaits the check.
+    func awaitingRun(of resource: String) -> AgentRunID? { continuations[resource]?.run }
 
     init(settings: ExecutorSettings) { self.settings = settings }
 

@@ -118,7 +118,21 @@ package struct OperationRequest: Sendable, Equatable {
     package var longestTimeout: Duration {
         let own = usesUnitTimeout ? max(timeout, UnitOperation.longestTimeout) : timeout
         // The last monitor during the wait for the health check may take as long as the start.
-        return duration("CRM_meta_" + HealthCheck.allowanceAttribute).map { own * 2 + $0 } ?? own
+        return duration(Self.allowance).map { own * 2 + $0 } ?? own
+    }
+
+    private static let allowance = "CRM_meta_" + HealthCheck.allowanceAttribute
+
+    /// Whether it is a start that ends only when the resource has passed its health check.
+    package var isCheckedStart: Bool { operation == "start" && self[Self.allowance] != nil }
+
+    /// Whether it is a stop that was requested during a checked start, whose wait for the check it ends.
+    var endsCheckedStart: Bool { operation == "stop" && self[Self.allowance] != nil }
+
+    /// Makes a stop one that ends a checked start. It gets the time of that start too, because it must wait for the agent,
+    /// and on a node with an older release also for the check.
+    package mutating func prepareToEnd(_ start: OperationRequest) {
+        attributes.append(.init(Self.allowance, String((start.longestTimeout + start.startDelay).milliseconds)))
     }
 
     /// The delay before the first run.
@@ -134,6 +148,8 @@ package struct OperationRequest: Sendable, Equatable {
     var isRecordedAsPending: Bool {
         // The pending entry would replace the history that is being verified.
         if verifies != nil { return false }
+        // The scheduler can give up only a start that it knows of.
+        if isCheckedStart { return true }
         return startsLate || self["CRM_meta_record_pending"].map { Bool(flagText: $0) == true } ?? true
     }
 

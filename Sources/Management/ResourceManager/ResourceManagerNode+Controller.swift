@@ -19,7 +19,7 @@ extension ResourceManagerNode {
             awaitsChanges: pendingChanges.blocksController, loads: health.loads,
             memberCount: membership.members.count, restraint: restraint,
             fencingTargets: fencing.fencer.targets, isPoweringOn: fencing.fencer.isPoweringOn,
-            lateNodes: fencing.awaitedNodes(in: cluster))
+            lateNodes: fencing.awaitedNodes(in: cluster), configuration: configuration.running.plain.configuration)
         var effects: [Controller.Effect] = []
         controller.receive(event, in: context, into: &effects)
         for effect in effects { perform(effect) }

@@ -140,6 +140,9 @@ struct ActionDispatcher: Sendable {
             operation: action.operation, attributes: action.parameters,
             transitionKey: "\(action.id):\(run.id):\(expected):\(transitionUUID)")
         request.shutdownLock = action.shutdownLock
+        if action.operation == "stop", let start = context.inFlight.checkedStart(of: name, at: place) {
+            request.prepareToEnd(start)
+        }
         var cancelled: OperationKey?
         if action.operation == "cancel" {
             cancelled = OperationKey(

@@ -147,12 +147,9 @@ struct ActiveController: Sendable {
     /// Replaces the current transition with a newly computed graph.
     ///
     /// Operations that earlier transitions started may still be running, or may have completed while the scheduler ran.
-    /// They affect the new graph in two ways:
+    /// If the new graph contains the same operation, that is not started again.
     ///
-    /// - If the new graph contains the same operation, that operation is not started again.
-    /// - Actions that waited for such a running operation in the old graph also wait for it in the new graph.
-    ///
-    /// The controller also adds the `OwedNotifications`. It makes no other change to the scheduler's graph.
+    /// The controller adds the `OwedNotifications`. It makes no other change to the scheduler's graph.
     private mutating func begin(
         _ graph: TransitionGraph, id: Int, after finished: SchedulerTrigger.PendingRun, in context: Context
     ) {
@@ -167,20 +164,15 @@ struct ActiveController: Sendable {
             inFlight.compactMap { earlier($0, .isUnderWay) } + finished.completed.compactMap { earlier($0, .isDone) },
             in: graph)
         var graph = graph
-        graph.keepOrder(
-            after: inFlight.compactMap { entry in
-                takenOver.action(entry.transitionKey).map {
-                    .init(action: $0, later: operationsThatWait(for: entry, context.dependencies))
-                }
-            })
         if let run = transition?.run { owedNotifications.collect(from: run) }
         owedNotifications.add(to: &graph, in: context)
         // A result that the new graph does not account for needs another scheduler run.
         var stale = finished.changedComponents
         for entry in finished.completed where takenOver.action(entry.transitionKey) == nil {
             stale.insert(context.dependencies.component(of: entry.resource))
+            if entry.key.operation != "monitor" { scheduler.request(.soft, restartsDelay: false) }
         }
-        if !stale.isEmpty { scheduler.request(.soft, restartsDelay: false) }
+        if !stale.isEmpty { scheduler.request(.afterProbes, restartsDelay: false) }
         let run = TransitionRun(id: id, graph: graph, dcName: context.settings.nodeName)
         transition = ActiveTransition(run, staleComponents: stale, replacing: transition)
         dispatcher.reset(takingOver: takenOver)
@@ -205,22 +197,6 @@ struct ActiveController: Sendable {
         }
     }
 
-    /// Returns the operations in the current transition that must wait for the running operation `entry`.
-    ///
-    /// Only operations on related resources are included (see `ResourceDependencies`). The result is empty if `entry`
-    /// does not change its resource's state, as is the case for a monitor.
-    private func operationsThatWait(
-        for entry: InFlightActions.Entry, _ dependencies: ResourceDependencies
-    ) -> [TransitionGraph.Action] {
-        guard entry.request.changesState, let run = transition?.run,
-            let action = runningAction(entry.transitionKey, entry: entry)
-        else { return [] }
-        let component = dependencies.component(of: entry.resource)
-        return run.operations(after: action).filter { later in
-            later.resource.map { dependencies.component(of: $0.id) == component } ?? false
-        }
-    }
-
     // MARK: Results
 
     /// Handles the result of an action or of a recurring monitor on any node.
@@ -230,6 +206,8 @@ struct ActiveController: Sendable {
     ) {
         let component = context.dependencies.component(of: report.key.resource)
         scheduler.note(report, entry: entry, component: component, into: &effects)
+        let isFinding = report.key.operation == "monitor" && (report.key.interval == .zero || report.isAsExpected)
+        let urgency: SchedulerTrigger.Urgency = isFinding ? .afterProbes : .soft
         if let entry, let action = ownAction(report.transitionKey, entry: entry) {
             transition?.end(action, ofReplaced: entry.transition, isAsExpected: report.isAsExpected)
         }
@@ -238,7 +216,7 @@ struct ActiveController: Sendable {
             guard report.isAsExpected else {
                 dispatcher.takenOver.forget(report.transitionKey)
                 transition?.markStale(component)
-                return reschedule(.soft, reason: "\(report.key) failed", into: &effects)
+                return reschedule(urgency, reason: "\(report.key) failed", into: &effects)
             }
             dispatcher.takenOver.end(report.transitionKey)
             if let entry { noteCandidate(entry, in: context) }
@@ -252,14 +230,8 @@ struct ActiveController: Sendable {
         if report.status == .cancelled, entry?.recurs ?? true { return }
         // This is a late result of an earlier transition, or a new result of a recurring operation.
         transition?.markStale(component)
-        // If another such action of the component is still in flight, its result will trigger the scheduler.
-        let hasOthersInFlight = context.inFlight.entries.contains {
-            !$0.recurs && context.dependencies.component(of: $0.resource) == component
-                && runningAction($0.transitionKey, entry: $0) == nil
-        }
-        if !hasOthersInFlight {
-            reschedule(.soft, reason: "\(report.key) ended with \(report.result)", into: &effects)
-        }
+        if report.isAsExpected, entry?.recurs == false { scheduler.noteLateSuccess() }
+        reschedule(urgency, reason: "\(report.key) ended with \(report.result)", into: &effects)
     }
 
     /// Returns the action of the current transition that a transition key refers to.

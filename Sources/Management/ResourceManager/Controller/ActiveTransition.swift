@@ -15,10 +15,14 @@ struct ActiveTransition: Sendable {
     /// CIB. Their actions wait for the next transition. Each number identifies a set of related resources (see
     /// `ResourceDependencies`).
     private var staleComponents: Set<Int>
+    private var earlierActions = EarlierActions()
+    /// The number of the transition that this one has replaced.
+    private let predecessor: Int?
 
     init(_ run: TransitionRun, staleComponents: Set<Int>, replacing previous: ActiveTransition?) {
         self.run = run
         self.staleComponents = staleComponents
+        predecessor = previous?.run.id
         replacedRuns = previous.map { $0.replacedRuns + ($0.run.mayNeedNotifications ? [$0.run] : []) } ?? []
     }
 
@@ -74,8 +78,10 @@ struct ActiveTransition: Sendable {
         into effects: inout [Controller.Effect]
     ) {
         let earlier = context.inFlight.entries(exceptOf: run.id, from: context.settings.node)
-        let held = blockedComponents(by: earlier, dispatcher.takenOver, in: context)
-        run.release(except: held)
+        earlierActions.update(earlier, in: context)
+        run.release { [earlierActions] obstacle in
+            if case .earlierAction(let key) = obstacle { !earlierActions.contains(key) } else { false }
+        }
         // After a result that this transition did not expect, no node may shut down before the next scheduler run.
         let isStale = !staleComponents.isEmpty
         var limits = ActionLimits(
@@ -86,31 +92,30 @@ struct ActiveTransition: Sendable {
                 on: entry.remote ?? context.settings.name(of: entry.node) ?? "",
                 partner: migrationPartner(of: entry.request.operation) { entry.request[$0] })
         }
+        var mayHaveMissedStart = false
+        let takenOver = dispatcher.takenOver
+        let obstacle: (TransitionGraph.Action) -> ReadyActions.Obstacle? = {
+            [staleComponents, earlierActions, predecessor] action in
+            if isStale, let component = context.components(of: action).first(where: staleComponents.contains) {
+                return .staleComponent(component)
+            }
+            guard let entry = earlierActions.awaited(by: action, takenOver) else { return nil }
+            if entry.request.isCheckedStart, Int(entry.transition) == predecessor,
+                ["stop", "demote"].contains(action.operation)
+            {
+                mayHaveMissedStart = true
+            }
+            return .earlierAction(transitionKey: entry.transitionKey)
+        }
         while let action = run.takeNext(
-            within: limits, mayLeave: { !isStale && !context.isBusy($0) },
-            obstacle: { held.isEmpty ? nil : context.components(of: $0).first(where: held.contains) })
+            within: limits, mayLeave: { !isStale && !context.isBusy($0) }, obstacle: obstacle)
         {
             dispatcher.start(action, of: &run, in: context, into: &effects)
             // The resource's agent has changed. The next transition must probe it before anything starts.
             if action.operation == "delete", context.dependencies.knows(action.resource?.id ?? "") { break }
         }
-    }
-
-    /// Returns the resources whose actions must not start yet. Each number identifies a set of related resources (see
-    /// `ResourceDependencies`). A set is blocked in two cases:
-    ///
-    /// - The state of one of its resources has changed since the scheduler ran.
-    /// - Another transition's action is still running on one of its resources. Recurring monitors do not count, because
-    ///   any operation that changes the resource cancels them.
-    private func blockedComponents(
-        by earlier: [InFlightActions.Entry], _ takenOver: TakenOverActions, in context: Controller.Context
-    ) -> Set<Int> {
-        var held = staleComponents
-        for entry in earlier where !entry.recurs && takenOver.action(entry.transitionKey) == nil {
-            held.insert(context.dependencies.component(of: entry.resource))
-            if let remote = entry.remote { held.insert(context.dependencies.component(of: remote)) }
-        }
-        return held
+        // The scheduler would have planned to give that start up, had it been in the history already.
+        if mayHaveMissedStart { effects.append(.arm(.retry, after: .seconds(1))) }
     }
 }
 
@@ -120,7 +125,7 @@ extension Controller.Context {
         inFlight.entries.contains { settings.name(of: $0.node) == node }
     }
 
-    /// Returns the resources that can block an action. Each number identifies a set of related resources (see
+    /// Returns the resources whose changes can outdate an action. Each number identifies a set of related resources (see
     /// `ResourceDependencies`).
     ///
     /// The result has the set that contains the action's resource. For an action on a remote node, it also has the set

@@ -4,6 +4,7 @@ import CIBReading
 import Executor
 import Fencing
 import TransitionGraph
+import XMLTree
 
 /// The part of a node that acts as DC: it requests scheduler runs and executes the resulting transition graphs.
 ///
@@ -14,8 +15,8 @@ import TransitionGraph
 /// - After any other event (a failed action, a late result), the current transition continues until the new one has
 ///   been computed.
 ///
-/// In both cases, actions that have already started keep running. The new transition holds back only the resources that
-/// are related to those actions (see `ResourceDependencies`). When the actions complete, the scheduler runs again.
+/// In both cases, actions that have already started keep running, and `EarlierActions` decides what waits for them. When
+/// one that the new transition has not taken over completes, the scheduler runs again.
 ///
 /// - Deviation: Pacemaker does not run the scheduler until every action in flight has completed.
 struct Controller: Sendable {
@@ -88,6 +89,8 @@ struct Controller: Sendable {
         var isPoweringOn = false
         /// The absent nodes that must not be fenced yet (see `LateNodes`).
         var lateNodes: [String] = []
+        /// The normalized `configuration` element, without references.
+        var configuration = XMLElement("configuration")
     }
 
     /// All state that is valid only while this node is the DC; `nil` otherwise.

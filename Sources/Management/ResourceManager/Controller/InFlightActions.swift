@@ -70,6 +70,14 @@ struct InFlightActions: Sendable {
 
     func first(transitionKey: String) -> Entry? { entries.first { $0.transitionKey == transitionKey } }
 
+    /// Returns the start of a resource that is running in a place, if it ends with a health check.
+    func checkedStart(of resource: String, at place: OperationTarget) -> OperationRequest? {
+        table.values.first {
+            $0.entry.resource == resource && $0.entry.node == place.member && $0.entry.remote == place.remote
+                && $0.entry.request.isCheckedStart
+        }?.entry.request
+    }
+
     mutating func add(_ order: ActionRequest, from controller: NodeID, isDelivered: Bool = true) {
         add(Entry(order, from: controller, isDelivered: isDelivered))
     }

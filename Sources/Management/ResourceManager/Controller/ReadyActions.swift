@@ -17,9 +17,16 @@ struct ReadyActions: Sendable {
         case monitor(node: String)
         /// The queue for shutting down a node. The shutdown waits until the node has no operations left.
         case departure(node: String)
-        /// The queue for actions on resources that are blocked, for example by a running action of an earlier
-        /// transition. The number identifies a set of related resources (see `ResourceDependencies`).
-        case component(Int)
+        /// Waits until something outside the graph is out of the way.
+        case behind(Obstacle)
+    }
+
+    /// What keeps an action from starting, although the graph and the limits allow it.
+    enum Obstacle: Hashable, Sendable {
+        /// The graph is out of date for a set of related resources (see `ResourceDependencies`).
+        case staleComponent(Int)
+        /// An action of an earlier transition is running (see `EarlierActions`).
+        case earlierAction(transitionKey: String)
     }
 
     private struct Entry {
@@ -73,9 +80,8 @@ struct ReadyActions: Sendable {
         queues[other, default: []].insert(entry, at: place ?? queues[other]?.endIndex ?? 0)
     }
 
-    /// The blocked resources for which actions are queued. Each number identifies a set of related resources (see
-    /// `ResourceDependencies`).
-    var components: [Int] {
-        queues.keys.compactMap { if case .component(let component) = $0 { component } else { nil } }
+    /// The obstacles behind which actions are queued.
+    var obstacles: [Obstacle] {
+        queues.keys.compactMap { if case .behind(let obstacle) = $0 { obstacle } else { nil } }
     }
 }

@@ -5,7 +5,13 @@ import TransitionGraph
 
 /// Decides when the scheduler runs, and records what happens while it is running.
 struct SchedulerTrigger: Sendable {
-    enum Urgency: Sendable, Comparable { case none, soft, urgent }
+    enum Urgency: Sendable, Comparable {
+        case none
+        /// Nothing has failed, so the run may wait for the other probes of the resources that probes have found.
+        case afterProbes
+        case soft
+        case urgent
+    }
 
     /// A scheduler run in progress, with the results that have arrived since its input was captured.
     struct PendingRun: Sendable {
@@ -29,8 +35,10 @@ struct SchedulerTrigger: Sendable {
     private var repetition = TransitionLoopDetector()
     /// Whether the next run is postponed because the last ones produced the same transition.
     private var isBackingOff = false
+    /// Whether an action of an earlier transition has succeeded since the last plan.
+    private var hasLateSuccess = false
     /// The resources that a probe has found active since the last scheduler run began. They may be active on other
-    /// nodes too, so a non-urgent scheduler run waits for their remaining probes.
+    /// nodes too.
     private var foundResources: Set<String> = []
 
     init(lastNumber: UInt64) { self.lastNumber = lastNumber }
@@ -42,10 +50,10 @@ struct SchedulerTrigger: Sendable {
         if restartsDelay { delay = .needed }
     }
 
-    /// Starts a scheduler run if one is needed and nothing holds it back.
+    /// Starts a scheduler run if one is needed and nothing postpones it.
     mutating func startIfDue(in context: Controller.Context, into effects: inout [Controller.Effect]) {
         guard urgency != .none, pending == nil, context.isSettled, !context.awaitsChanges, !isBackingOff,
-            urgency == .urgent || !awaitsProbes(in: context)
+            urgency > .afterProbes || !awaitsProbes(in: context)
         else { return }
         if context.options.transitionDelay > .zero, delay != .over {
             if delay == .needed { effects.append(.arm(.transitionDelay, after: context.options.transitionDelay)) }
@@ -94,8 +102,12 @@ struct SchedulerTrigger: Sendable {
         }
     }
 
+    /// Notes that the next plan may repeat the last one only because that was still waiting for another running action.
+    mutating func noteLateSuccess() { hasLateSuccess = true }
+
     /// Records a new transition, and postpones the next run if the scheduler keeps planning the same actions.
     mutating func backOff(after graph: TransitionGraph, at now: Instant, into effects: inout [Controller.Effect]) {
+        if hasLateSuccess { return hasLateSuccess = false }
         let pause = repetition.note(graph, at: now)
         guard pause > .zero else { return }
         isBackingOff = true

@@ -94,22 +94,6 @@ struct TransitionRun: Sendable {
 
     private func load(of node: String) -> Load { loads[node] ?? Load() }
 
-    /// Returns the resource operations that wait for an action, directly or indirectly.
-    func operations(after action: TransitionGraph.ActionID) -> [TransitionGraph.Action] {
-        guard let index = indices[action] else { return [] }
-        var isFound = Array(repeating: false, count: states.count)
-        var waiting = [index]
-        var found: [TransitionGraph.Action] = []
-        while let index = waiting.popLast() {
-            for later in dependents[index].lazy.flatMap({ synapseActions[$0] }) where !isFound[later] {
-                isFound[later] = true
-                waiting.append(later)
-                if graph.actions[later].kind == .resource { found.append(graph.actions[later]) }
-            }
-        }
-        return found
-    }
-
     /// Whether any action is ready. A limit may still prevent it from starting.
     var hasReadyActions: Bool { readyCount > 0 }
 
@@ -133,12 +117,11 @@ extension TransitionRun {
     ///
     /// - Parameters:
     ///   - mayLeave: Returns whether a node with no remaining actions in this graph may shut down.
-    ///   - obstacle: Returns `nil` if an action is free to start. Otherwise it returns the number of the set of related
-    ///     resources (see `ResourceDependencies`) that blocks the action. The action then stays queued until `release`
-    ///     is called for that set.
+    ///   - obstacle: Returns `nil` if an action is free to start. Otherwise the action stays queued until `release` is
+    ///     called for that obstacle.
     mutating func takeNext(
         within limits: ActionLimits, mayLeave: (String) -> Bool = { _ in true },
-        obstacle: (TransitionGraph.Action) -> Int? = { _ in nil }
+        obstacle: (TransitionGraph.Action) -> ReadyActions.Obstacle? = { _ in nil }
     ) -> TransitionGraph.Action? {
         while let queue = ready.next(where: { isOpen($0, limits, mayLeave) }), let index = ready.first(of: queue) {
             // A post-notification may already have been started by `takeDueNotifications`.
@@ -146,8 +129,8 @@ extension TransitionRun {
                 ready.removeFirst(of: queue)
                 continue
             }
-            if let component = obstacle(graph.actions[index]) {
-                ready.moveFirst(of: queue, to: .component(component))
+            if let obstacle = obstacle(graph.actions[index]) {
+                ready.moveFirst(of: queue, to: .behind(obstacle))
                 continue
             }
             ready.removeFirst(of: queue)
@@ -167,18 +150,15 @@ extension TransitionRun {
             ready.first(of: .operation(node: node)) == nil && isOpen(.operation(node: node), limits, mayLeave)
         case .departure(let node) where node == dcName: runningCount == 0 && readyCount == 1 && mayLeave(node)
         case .departure(let node): load(of: node).open == 0 && mayLeave(node)
-        case .component: false
+        case .behind: false
         }
     }
 
-    /// Lets actions start again that were queued because their resources were blocked.
-    ///
-    /// - Parameter held: The resources that are still blocked, whose actions keep waiting. Each number identifies a set
-    ///   of related resources (see `ResourceDependencies`).
-    mutating func release(except held: Set<Int>) {
-        for component in ready.components where !held.contains(component) {
-            while let index = ready.first(of: .component(component)) {
-                ready.moveFirst(of: .component(component), to: graph.actions[index].queue)
+    /// Lets the actions start again that were queued behind obstacles which are gone.
+    mutating func release(where isGone: (ReadyActions.Obstacle) -> Bool) {
+        for obstacle in ready.obstacles where isGone(obstacle) {
+            while let index = ready.first(of: .behind(obstacle)) {
+                ready.moveFirst(of: .behind(obstacle), to: graph.actions[index].queue)
             }
         }
     }

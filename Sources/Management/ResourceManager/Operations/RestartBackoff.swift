@@ -40,7 +40,7 @@ struct RestartBackoff: Sendable {
     /// Records an operation result on the node with this name. Returns whether it is the failure of a run that this
     /// backoff has timed, so that the restart needs no other protection against loops.
     mutating func record(_ report: ActionReport, on node: String, at now: Instant) -> Bool {
-        guard !report.isCancellation else { return false }
+        guard !report.isCancellation, report.status != .cancelled else { return false }
         let key = Key(resource: report.key.resource, node: node)
         switch (report.key.operation, report.judgement.isFailure) {
         case ("start", false): entries[key, default: Entry()].startedAt = now

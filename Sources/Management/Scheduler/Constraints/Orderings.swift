@@ -74,6 +74,8 @@ extension ConstraintReader {
     // MARK: - Reading
 
     mutating func readOrdering(_ original: XMLElement) {
+        let position = orderings.count
+        defer { restartCheckedStarts(orderedBy: position..<orderings.count) }
         var element = original
         let id = original.id ?? ""
         let kind = kind(of: original)

@@ -13,10 +13,10 @@ func addSafetyOrderings(to graph: TransitionGraph, _ state: ClusterState, _ plan
     graph.orderCleanupStops(state, plan)
     graph.orderDeletions(state, plan)
     graph.keepDependenciesOfUnstoppableCopies(state)
-    graph.holdActionsForVerification(state, plan)
-    graph.holdStartsForDeletions(state, plan)
-    graph.holdRestartsForProbes()
-    graph.holdPromotionsForProbes()
+    graph.orderActionsAfterVerification(state, plan)
+    graph.orderStartsAfterDeletions(state, plan)
+    graph.orderRestartsAfterProbes()
+    graph.orderPromotionsAfterProbes()
     graph.markResourcesLeftDown(state, plan)
     return graph
 }
@@ -32,7 +32,7 @@ extension TransitionGraph {
     /// A resource may seem to be active on two nodes, for example, although one copy was stopped while its node's
     /// daemon was down. Nothing must be restarted for that. The probes of a node's clones also precede all stops there,
     /// because they may restore the promotion scores and attributes on which other resources depend.
-    fileprivate mutating func holdActionsForVerification(_ state: ClusterState, _ plan: ActionPlan) {
+    fileprivate mutating func orderActionsAfterVerification(_ state: ClusterState, _ plan: ActionPlan) {
         var verifications: [(action: Action, resource: Resource, isActive: Bool)] = []
         for (index, action) in actions.enumerated() where action.isProbe {
             let planned = plan.actions[ActionIndex(action.id)]
@@ -79,7 +79,7 @@ extension TransitionGraph {
     ///
     /// A renamed resource looks like a deleted one and a new one, and nothing tells which of them are the same service.
     /// The new one would start while the old one is still stopping, or its probe would adopt what is being stopped.
-    fileprivate mutating func holdStartsForDeletions(_ state: ClusterState, _ plan: ActionPlan) {
+    fileprivate mutating func orderStartsAfterDeletions(_ state: ClusterState, _ plan: ActionPlan) {
         let resources = state.resources.elements
         guard resources.contains(where: \.isDeleted) else { return }
         let planned = actions.compactMap { action in
@@ -107,7 +107,7 @@ extension TransitionGraph {
     ///
     /// - Deviation: Pacemaker 2.1.5 and 3.0.2 stop clone instances on other nodes without waiting for the probe, unless
     ///   load throttling delays the stop.
-    package mutating func holdRestartsForProbes() {
+    package mutating func orderRestartsAfterProbes() {
         if !actions.contains(where: \.isProbe) { return }
         let running = Set(
             actions.lazy.filter { $0.operation == "stop" && !$0.isCleanupStop }.compactMap { $0.resource?.id })
@@ -136,7 +136,7 @@ extension TransitionGraph {
     /// probe finds the first. Starts need no such ordering, because the planning phase makes them wait for probes.
     ///
     /// - Deviation: Pacemaker 2.1.5 promotes in the meantime, so two instances are promoted until the probe completes.
-    package mutating func holdPromotionsForProbes() {
+    package mutating func orderPromotionsAfterProbes() {
         let promotions = actions.filter { $0.kind == .resource && $0.operation == "promote" }
         if promotions.isEmpty { return }
         let resources = Set(promotions.map(\.primitive))

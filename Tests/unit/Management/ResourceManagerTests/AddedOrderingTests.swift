@@ -9,7 +9,7 @@ import TransitionGraph
 
 @testable import ResourceManager
 
-/// The orderings that are added to a finished graph: for probes by the scheduler, for actions in flight by the controller.
+/// The orderings after probes that the scheduler adds to a finished graph.
 @Suite struct AddedOrderingTests {
     private func action(_ id: Int, _ resource: String, _ operation: String = "start") -> TransitionGraph.Action {
         TransitionGraph.Action(
@@ -28,43 +28,18 @@ import TransitionGraph
 
     private func inputs(_ graph: TransitionGraph) -> [[Int]] { graph.synapses.map { $0.inputs.map(\.rawValue) } }
 
-    /// The database starts, then the shop, then the mail.
-    private var former: TransitionRun {
-        let point = TransitionGraph.Action(
-            id: .init(9), kind: .pseudo, operation: "running", operationKey: "database-group_running_0")
-        let actions = [action(1, "database"), point, action(2, "shop"), action(3, "mail")]
-        return TransitionRun(id: 1, graph: graph(actions, [9: [1], 2: [9], 3: [2]]))
-    }
-
-    @Test func orderingAfterInFlightActionCarriesOverToTheNextTransition() {
-        #expect(Set(former.operations(after: .init(1)).map(\.operationKey)) == ["shop_start_0", "mail_start_0"])
-        #expect(former.operations(after: .init(3)).isEmpty)
-        // For the new schedule the database runs already: the shop would start at once.
-        var next = graph([action(4, "shop"), action(5, "database"), action(6, "other")])
-        next.keepOrder(after: [.init(action: .init(5), later: former.operations(after: .init(1)))])
-        #expect(inputs(next) == [[5], [], []])
-        next.keepOrder(after: [.init(action: .init(5), later: former.operations(after: .init(1)))])
-        #expect(inputs(next) == [[5], [], []])
-    }
-
-    @Test func orderingIsNotCarriedOverIfTheNewTransitionReversesIt() {
-        var next = graph([action(4, "shop"), action(5, "database")], [5: [4]])
-        next.keepOrder(after: [.init(action: .init(5), later: former.operations(after: .init(1)))])
-        #expect(inputs(next) == [[], [4]])
-    }
-
     /// A database was refreshed: the shop on the other node, which needs it, was to be restarted at once.
     @Test func restartOfDependentResourceWaitsForTheProbeOfItsDependency() {
         let probe = action(1, "database", "monitor")
         let shop = [action(3, "shop", "stop"), action(4, "shop")]
         var plan = graph([probe, action(2, "database")] + shop, [2: [1], 4: [2, 3]])
-        plan.holdRestartsForProbes()
+        plan.orderRestartsAfterProbes()
         #expect(inputs(plan) == [[], [1], [1], [2, 3]])
         // One that fails is stopped at once, although another node is asked whether it runs there.
         let database = [action(2, "database"), action(5, "database", "stop")]
         var recovery = graph([probe] + database + shop, [2: [1, 5], 4: [2], 5: [3]])
         let before = recovery
-        recovery.holdRestartsForProbes()
+        recovery.orderRestartsAfterProbes()
         #expect(recovery == before)
     }
 
@@ -73,7 +48,7 @@ import TransitionGraph
     func promotionWaitsForProbesOfTheSameResource(probed: String, promoted: String) {
         let probes = [action(1, "storage", "monitor"), action(2, probed, "monitor")]
         var plan = graph(probes + [action(3, promoted, "promote")], [2: [1]])
-        plan.holdPromotionsForProbes()
+        plan.orderPromotionsAfterProbes()
         #expect(inputs(plan) == [[], [1], [2]])
     }
 
@@ -105,7 +80,7 @@ import TransitionGraph
         let probes = [action(3, "storage", "monitor"), action(4, "database", "monitor")]
         var plan = graph(promotions + probes, [3: [2], 4: [1]])
         let before = plan
-        plan.holdPromotionsForProbes()
+        plan.orderPromotionsAfterProbes()
         #expect(plan == before)
     }
 }

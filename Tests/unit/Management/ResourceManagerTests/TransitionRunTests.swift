@@ -84,13 +84,14 @@ import XMLTree
     @Test func actionsBlockedByAnEarlierTransitionRunInOrderOnceUnblocked() {
         var run = TransitionRun(id: 1, graph: graph([[], [], []]))
         let limits = ActionLimits(run: run, options: ClusterOptions(), loads: NodeLoads(), memberCount: 2)
-        let taken = run.takeNext(within: limits, obstacle: { $0.id.rawValue < 3 ? 7 : nil })
+        let taken = run.takeNext(
+            within: limits, obstacle: { $0.id.rawValue < 3 ? .earlierAction(transitionKey: "slow") : nil })
         #expect(taken?.id.rawValue == 3)
         run.confirm(.init(3))
         #expect(!run.isFinished)
-        run.release(except: [7])
+        run.release { $0 == .earlierAction(transitionKey: "other") }
         #expect(take(&run) == [])
-        run.release(except: [])
+        run.release { $0 == .earlierAction(transitionKey: "slow") }
         #expect(take(&run) == [1, 2])
     }
 

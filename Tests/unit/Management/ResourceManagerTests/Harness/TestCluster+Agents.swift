@@ -18,6 +18,13 @@ extension TestCluster {
             return
         }
         let operation = invocation.arguments.first ?? ""
+        if operation == "__health" {
+            let outcome =
+                isHealthy
+                ? AgentOutcome(.exited(0)) : AgentOutcome(.exited(1), errorOutput: "ocf-exit-reason:no answer\n")
+            return schedule(.milliseconds(500), number, .agentFinished(run, outcome))
+        }
+        if case .task = run, checksHealth { return }
         let resource = invocation.environment.first { $0.name == "OCF_RESOURCE_INSTANCE" }?.value ?? ""
         if operation == "meta-data" {
             let outcome = metadata.map { AgentOutcome(.exited(0), output: $0) } ?? AgentOutcome(.exited(1))

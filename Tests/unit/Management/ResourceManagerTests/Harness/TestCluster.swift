@@ -62,6 +62,9 @@ final class TestCluster {
     var missingAgents: Set<String> = []
     /// Why those agents cannot be launched, if they are executable.
     var launchFailure: AgentOutcome.StartFailure?
+    /// Whether the nodes that are started have the program that runs health checks, and whether those pass.
+    var checksHealth = false
+    var isHealthy = true
     var virtualMachines: Set<Int> = []
     /// Whether a guest runs on its target as soon as a `migrate_to` begins, even one that fails.
     var movesGuests = false
@@ -183,6 +186,7 @@ final class TestCluster {
         settings.host = hosts[number]
         settings.isVirtualMachine = virtualMachines.contains(number)
         settings.executor.interruptedActions = interruptedActions
+        if checksHealth { settings.executor.commandProgram = "/usr/sbin/lockstep" }
         settings.executor.inventory = Inventory(journal: Array(activeInJournal[number, default: [:]].values))
         settings.memories = memories[number] ?? [:]
         settings.crashReport = crashed.remove(number).map { _ in "crash.txt" }
