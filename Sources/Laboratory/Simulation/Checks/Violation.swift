@@ -54,6 +54,8 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
         case stoppedAsDefined = "stopped as defined"
         /// No node runs more live migrations at a time than `migration-limit` allows.
         case actionLimits = "action limits"
+        /// No recovery waits for an action that it is not ordered after.
+        case noNeedlessWaits = "no needless waits"
         /// A node is fenced only once for the same cause.
         case oneFencing = "one fencing"
         /// Failed fencing is retried until it succeeds, and the cluster then recovers fully.

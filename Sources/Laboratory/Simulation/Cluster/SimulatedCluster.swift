@@ -38,6 +38,7 @@ final class SimulatedCluster {
     var activityChecker = ActivityChecker()
     var fencingChecker = FencingChecker()
     var restraintChecker = RestraintChecker()
+    var waitChecker = WaitChecker()
     var watchdogChecker = WatchdogChecker()
     var failCountChecker = FailCountChecker()
     var cibChecker = CIBChecker()
@@ -223,7 +224,7 @@ final class SimulatedCluster {
         violations + quorumChecker.violations + ringChecker.violations + orderChecker.violations
             + departureChecker.violations + activityChecker.violations + fencingChecker.violations
             + failCountChecker.violations + watchdogChecker.violations + restraintChecker.violations
-            + (ais?.checker.violations ?? [])
+            + waitChecker.violations + (ais?.checker.violations ?? [])
     }
 
     private var shouldStopEarly: Bool {

@@ -87,6 +87,20 @@ enum ConfigurationEdits {
         return XMLElement("rsc_location", ["id": "connected", "rsc-pattern": "^r"], children: [rule])
     }
 
+    /// The resource that the `clients` start after. They are connected through it, but not ordered.
+    static let server = "r1"
+    static let clients = ["r2", "r3"]
+
+    /// The orderings are those of `crm protect --needs` for the address of a database. They are optional, so each
+    /// resource still runs whatever becomes of the others.
+    static func orderings(among resources: [String]) -> [XMLElement] {
+        clients.filter(resources.contains).map {
+            XMLElement(
+                "rsc_order",
+                ["id": "\($0)-order", "first": server, "then": $0, "kind": "Optional", "symmetrical": "false"])
+        }
+    }
+
     /// The default meta-attributes of all resources. `cluster init` sets a `failure-timeout` too.
     static func defaults(failureTimeout: String?, migrates: Bool) -> XMLElement {
         values(
@@ -154,7 +168,11 @@ enum ConfigurationEdits {
     }
 
     static func delete(_ resource: String) -> [CIBOperation] {
-        [clear(resource), .delete(reference(to: resource), in: .section(.resources))]
+        let orderings = "//rsc_order[@first='\(resource)' or @then='\(resource)']"
+        return [
+            clear(resource), .deleteMatching(xpath: orderings, all: true),
+            .delete(reference(to: resource), in: .section(.resources)),
+        ]
     }
 
     static func rename(_ resource: String) -> [CIBOperation] {

@@ -136,6 +136,7 @@ extension SimulatedCluster {
         var effects: [ResourceManagerNode.Effect] = []
         let time = nodes[node].localTime(now)
         nodes[node].manager?.core.receive(event, at: time, wallTime: wallTime(on: node), into: &effects)
+        waitChecker.saw(event, effects, on: node, at: now)
         for effect in effects { perform(effect, forManagerOf: node) }
         ais?.managerChanged(node)
         randomOperator?.outageChecker.saw(effects, on: node)

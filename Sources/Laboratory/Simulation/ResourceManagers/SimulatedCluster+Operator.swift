@@ -29,7 +29,7 @@ extension SimulatedCluster {
             configuration.withChild("resources") {
                 $0.children = devices + resources.map(ConfigurationEdits.definition)
             }
-            configuration.withChild("constraints") { $0.children = [ConfigurationEdits.connectivityPreference] }
+            configuration.withChild("constraints") { $0.children.append(ConfigurationEdits.connectivityPreference) }
             configuration.children.append(XMLElement("alerts", children: [OutageChecker.alert]))
             configuration.withChild("rsc_defaults") {
                 $0.children.append(
@@ -65,13 +65,15 @@ extension SimulatedCluster {
             <nvpair id="fence-hosts" name="pcmk_host_list" value="\(hosts)"/></instance_attributes></primitive>
             """
         let watchdog = #"<nvpair id="watchdog" name="stonith-watchdog-timeout" value="-1"/>"#
+        let orderings = ConfigurationEdits.orderings(among: resources).map { $0.compact() }
         let text = """
             <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">\
             <configuration><crm_config><cluster_property_set id="cib-bootstrap-options">\
             <nvpair id="stonith" name="stonith-enabled" value="true"/>\(options.reliesOnWatchdogs ? watchdog : "")\
             </cluster_property_set></crm_config><nodes>\(members.joined())</nodes>\
             <resources>\(hasFenceDevice ? device : "")\
-            \(primitives.joined())</resources><constraints/><rsc_defaults><meta_attributes id="defaults">\
+            \(primitives.joined())</resources><constraints>\(orderings.joined())</constraints>\
+            <rsc_defaults><meta_attributes id="defaults">\
             <nvpair id="retry" name="auto-retry" value="true"/></meta_attributes></rsc_defaults></configuration><status/></cib>
             """
         return try? CIBDocument(parsing: Array(text.utf8))
