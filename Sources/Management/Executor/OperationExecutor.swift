@@ -220,6 +220,7 @@ package struct OperationExecutor: Sendable {
             effects.append(.began(announcement(of: request, moment)))
         }
         effects += queue.insert(operation)
+        effects += queue.giveUpStart(awaiting: health.awaitingRun(of: request.resource))
         resources[request.resource] = queue
         let fetch = fetchMetadata(request)
         // Start the operation before the metadata run, because the transition is waiting for it.
@@ -363,6 +364,9 @@ package struct OperationExecutor: Sendable {
                     after: verdict, outcome, of: operation.request, run: run, passed: &passed, at: moment.now)
                 {
                 case .finish(let final, let reported): (verdict, outcome) = (final, reported)
+                case .run where queue.endsCheckedStart:
+                    resources[resource]?.remove(index)
+                    return effects + [.abandoned(operation.request)] + dispatch(resource, moment)
                 case .run(let invocation):
                     purposes[run] = .operation(resource: resource)
                     return effects + [.run(run, invocation)]
@@ -401,13 +405,13 @@ package struct OperationExecutor: Sendable {
             verdict = OutcomeTranslation(.done, request.operation == "monitor" ? .notRunning : .ok)
         }
         let isSettled = interrupted.review(&verdict, of: request, isUnit: standard == .systemd, at: moment.now)
-        var (isHeld, effects) = (false, [Effect]())
+        var (isRepeated, effects) = (false, [Effect]())
         if !settings.servesIPCClients {
-            (isHeld, effects) = queue.holdBack(
+            (isRepeated, effects) = queue.repeatIfUnconfirmed(
                 index, verdict, seeing: outcome.activity, isSuspect: health.isFailing(request.resource), at: moment.now)
         }
         if isSettled { effects.append(.note(.settled(request.resource))) }
-        if isHeld {
+        if isRepeated {
             repeating.insert(request.resource)
             return effects
         }
@@ -445,6 +449,7 @@ package struct OperationExecutor: Sendable {
             effects += record(&result)
             if !metadata.hold(result) { effects.append(.finished(complete(result))) }
         }
+        if operation.request.isCheckedStart, result.judgement.isFailure { effects += queue.dropStopOfCheckedStart() }
         if operation.request.interval > .zero {
             effects.append(
                 .arm(

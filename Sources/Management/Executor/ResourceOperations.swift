@@ -218,14 +218,14 @@ struct ResourceOperations: Sendable {
 
     mutating func remove(_ index: Int) { operations.remove(at: index) }
 
-    /// Decides whether to hold back the result of a finished run and repeat it. See `FailureConfirmation`.
+    /// Decides whether to repeat a finished run, because its failure is unconfirmed. See `FailureConfirmation`.
     ///
-    /// Only a monitor that has been succeeding is held back, so no transition ever waits for this.
+    /// Only a monitor that has been succeeding is repeated, so no transition ever waits for this.
     ///
     /// - Parameter isSuspect: Whether its health check has just failed, but not yet often enough to fail the monitor.
-    mutating func holdBack(
+    mutating func repeatIfUnconfirmed(
         _ index: Int, _ verdict: OutcomeTranslation, seeing activity: OutsideActivity?, isSuspect: Bool, at now: Instant
-    ) -> (isHeld: Bool, effects: [Effect]) {
+    ) -> (isRepeated: Bool, effects: [Effect]) {
         let operation = operations[index]
         let (resource, expected) = (operation.request.resource, operation.request.expectedCode)
         func isFailure(_ status: ExecutionStatus, _ code: ResultCode) -> Bool {
@@ -316,6 +316,22 @@ struct ResourceOperations: Sendable {
         else { return [] }
         operations[index].isCancelled = true
         return [.terminate(run)]
+    }
+
+    /// Whether a stop is queued that ends a start's wait for its health check.
+    var endsCheckedStart: Bool { operations.contains { $0.request.endsCheckedStart } }
+
+    /// Ends the health check that a start awaits in this run, if a stop asks for that. The start gets no result.
+    mutating func giveUpStart(awaiting run: AgentRunID?) -> [Effect] {
+        guard endsCheckedStart, let run, let index = index(of: run), !operations[index].isCancelled else { return [] }
+        operations[index].isCancelled = true
+        return [.terminate(run), .abandoned(operations[index].request)]
+    }
+
+    /// Drops the stop that was to end a start which has failed by itself, so that `on-fail` decides what follows.
+    mutating func dropStopOfCheckedStart() -> [Effect] {
+        guard let index = operations.firstIndex(where: { $0.request.endsCheckedStart }) else { return [] }
+        return [.abandoned(operations.remove(at: index).request)]
     }
 
     mutating func cancelQueuedAndRecurring() -> [Effect] { removeAll { $0.isRecurring || $0.running == nil } ?? [] }

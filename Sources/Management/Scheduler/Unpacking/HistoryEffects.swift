@@ -301,9 +301,11 @@ extension ClusterReader {
         case "start":
             placement[index].flags.insert(.startPending)
             setActive(index)
-        // The stop must stay in the graph, because starts wait for it (see `holdStartsForDeletions`).
+        // The stop must stay in the graph, because starts wait for it (see `orderStartsAfterDeletions`).
         case "stop" where state.resources[index].isDeleted && !state.input.options.matchesPacemaker: setActive(index)
         case "promote": placement[index].currentRole = .promoted
+        case _ where entry.hidesActivity:
+            if entry.hold == .promoted { placement[index].currentRole = .promoted } else { setActive(index) }
         case "migrate_to" where placement[reading.node].flags.contains(.unclean) && entry.migration == nil:
             if let target = state.node(named: entry.recorded.migrationTarget) {
                 requireStop(of: index, on: target)

@@ -62,6 +62,9 @@ final class TestCluster {
     var missingAgents: Set<String> = []
     /// Why those agents cannot be launched, if they are executable.
     var launchFailure: AgentOutcome.StartFailure?
+    /// Whether the nodes that are started have the program that runs health checks, and whether those pass.
+    var checksHealth = false
+    var isHealthy = true
     var virtualMachines: Set<Int> = []
     /// Whether a guest runs on its target as soon as a `migrate_to` begins, even one that fails.
     var movesGuests = false
@@ -182,6 +185,7 @@ final class TestCluster {
         settings.watchdog = watchdog
         settings.host = hosts[number]
         settings.isVirtualMachine = virtualMachines.contains(number)
+        if checksHealth { settings.executor.commandProgram = "/usr/sbin/lockstep" }
         settings.inheritance = Inheritance(
             items: Array(activeInJournal[number, default: [:]].values), interruptedActions: interruptedActions,
             crashReport: crashed.remove(number).map { _ in "crash.txt" }
