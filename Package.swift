@@ -235,7 +235,7 @@ let unattended = [
         "NodeSupport",
         [
             "Agents", "APIClient", "APIMessages", "Basics", "CIB", "CIBReading", "CorosyncConf", "Linux",
-            "ResourceHost", "XMLTree",
+            "ResourceHost", "StateStorage", "XMLTree",
         ]),
     library(
         "NodeTasks",

@@ -40,11 +40,17 @@ package struct ExecutorSettings: Sendable, Equatable {
         self.extraEnvironment = extraEnvironment
     }
 
+    package var host: AgentHost {
+        AgentHost(
+            nodeName: nodeName, directories: directories, stateDirectory: stateDirectory, root: root,
+            extraEnvironment: extraEnvironment)
+    }
+
     /// Returns the invocation of a hidden command of the `lockstep` program, or `nil` if that is not installed.
     package func invocation(ofCommand words: [String], input: String, timeout: Duration) -> AgentInvocation? {
         commandProgram.map {
             AgentInvocation(
-                executables: [$0], arguments: words, environment: AgentEnvironment(settings: self).all,
+                executables: [$0], arguments: words, environment: AgentEnvironment(on: host).all,
                 standardInput: Array(input.utf8), timeout: timeout)
         }
     }

@@ -10,11 +10,9 @@ struct OperationInvocation {
     ///
     /// - Parameter metadata: The agent's metadata, if it is known.
     func invocation(of request: OperationRequest, metadata: AgentMetadata?) -> Result<AgentInvocation, Refusal> {
-        guard request.agent.isWellFormed else {
-            return .failure(Refusal(.notInstalled, .notInstalled, "\(request.agent) is not a valid agent name"))
-        }
+        guard request.agent.isWellFormed else { return .failure(invalidName(request)) }
         switch request.agent.standard {
-        case .ocf: return .success(contained(ocf(request, metadata), request))
+        case .ocf: return ocf(request, metadata).map { contained($0, request) }
         case .lsb: return lsb(request).map { contained($0, request) }
         case .systemd: return systemd(request)
         case .service: return service(request)
@@ -27,13 +25,7 @@ struct OperationInvocation {
     /// Returns the invocation that prints an OCF agent's metadata, or `nil` for other classes and for invalid agent
     /// names.
     func metadata(of agent: AgentReference) -> AgentInvocation? {
-        guard agent.standard == .ocf, agent.isWellFormed else { return nil }
-        let request = OperationRequest(
-            resource: agent.type, agent: agent, operation: "meta-data", attributes: [], transitionKey: "")
-        var invocation = ocf(request, nil)
-        invocation.timeout = .seconds(5)
-        invocation.outputLimit = 1 << 20
-        return invocation
+        agent.standard == .ocf ? AgentCall(metadataOf: agent, timeout: .seconds(5)).invocation(on: settings.host) : nil
     }
 
     /// Returns what must run after an operation has succeeded, to make its result true, or `nil` if nothing must.
@@ -51,8 +43,8 @@ struct OperationInvocation {
         stop.attributes = [
             .init("name", request["name"] ?? baseName(request.resource)), .init("CRM_meta_timeout", "30000"),
         ]
-        var invocation = ocf(stop, nil)
-        invocation.resourceAction = .init(resource: request.resource, operation: request.operation)
+        var invocation = try? ocf(stop, nil).get()
+        invocation?.resourceAction = .init(resource: request.resource, operation: request.operation)
         return invocation
     }
 
@@ -78,25 +70,26 @@ struct OperationInvocation {
         return invocation
     }
 
-    private func ocf(_ request: OperationRequest, _ metadata: AgentMetadata?) -> AgentInvocation {
-        var environment = AgentEnvironment(settings: settings)
-        environment.addOperation(request, settings: settings)
-        let provider = request.agent.provider ?? ""
+    private func program(_ action: String, of request: OperationRequest) -> Result<AgentInvocation, Refusal> {
+        let call = AgentCall(
+            request.agent, action, of: request.resource, attributes: request.attributes, timeout: request.timeout)
+        return call.invocation(on: settings.host).map { .success($0) } ?? .failure(invalidName(request))
+    }
+
+    private func ocf(_ request: OperationRequest, _ metadata: AgentMetadata?) -> Result<AgentInvocation, Refusal> {
         // The scheduler uses one name for a reload, but agents implement either `reload` or `reload-agent`.
         let operation =
             request.isReload && !settings.servesIPCClients
             ? metadata?.reloadOperation ?? "reload-agent" : request.agentOperation
-        var invocation = AgentInvocation(
-            executables: settings.directories.ocfDirectories.map { "\($0)/\(provider)/\(request.agent.type)" },
-            arguments: [operation], environment: environment.all, timeout: request.timeout)
-        if request.attributes.contains(where: { $0.value == Secret.placeholder }) {
-            // All instances of a clone share the same secrets.
-            invocation.secretsResource = baseName(request.resource)
-            invocation.runsWithoutSecrets = operation == "stop"
-        } else if request.agent == .virtualIP {
-            invocation.isBuiltInAddress = ["start", "stop", "monitor"].contains(operation)
+        return program(operation, of: request).map { built in
+            var invocation = built
+            if invocation.secretsResource != nil {
+                invocation.runsWithoutSecrets = operation == "stop"
+            } else if request.agent == .virtualIP {
+                invocation.isBuiltInAddress = ["start", "stop", "monitor"].contains(operation)
+            }
+            return invocation
         }
-        return invocation
     }
 
     /// Describes both the init script and the unit. Only the host knows which of them it has.
@@ -109,17 +102,9 @@ struct OperationInvocation {
     }
 
     private func lsb(_ request: OperationRequest) -> Result<AgentInvocation, Refusal> {
-        let known =
-            request.isServiceReload
-            ? "reload" : ["start": "start", "stop": "stop", "monitor": "status"][request.operation]
-        guard let verb = known ?? (settings.servesIPCClients ? request.operation : nil) else {
-            return .failure(unknown(request))
-        }
-        var invocation = AgentInvocation(
-            executables: ["\(settings.directories.initScriptDirectory)/\(request.agent.type)"], arguments: [verb],
-            environment: AgentEnvironment(settings: settings).all, timeout: request.timeout)
-        invocation.initScript = request.agent.type
-        return .success(invocation)
+        let isKnown = request.isServiceReload || ["start", "stop", "monitor"].contains(request.operation)
+        guard isKnown || settings.servesIPCClients else { return .failure(unknown(request)) }
+        return program(request.agentOperation, of: request)
     }
 
     private func systemd(_ request: OperationRequest) -> Result<AgentInvocation, Refusal> {
@@ -141,6 +126,10 @@ struct OperationInvocation {
         }
         invocation.unitOperation?.isMonitored = request["CRM_meta_" + UnitOperation.unmonitoredFlag] != "true"
         return .success(invocation)
+    }
+
+    private func invalidName(_ request: OperationRequest) -> Refusal {
+        Refusal(.notInstalled, .notInstalled, "\(request.agent) is not a valid agent name")
     }
 
     private func unknown(_ request: OperationRequest) -> Refusal {

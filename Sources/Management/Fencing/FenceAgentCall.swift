@@ -1,15 +1,18 @@
-internal import Agents
+package import Agents
+internal import Basics
 internal import XMLTree
 
 /// Builds the fence agent invocation for an action on a device.
-///
-/// - Source: ClusterLabs Fence Agent API. Options are passed on standard input, one `name=value` per line.
 struct FenceAgentCall {
     let settings: FencerSettings
 
+    private var host: AgentHost {
+        AgentHost(directories: settings.directories, root: settings.root, extraEnvironment: settings.extraEnvironment)
+    }
+
     /// Returns the invocation that prints a fence agent's metadata.
     func metadata(_ agent: String) -> AgentInvocation? {
-        invocation(agent, options: [("action", "metadata")], timeout: .seconds(10), outputLimit: 1 << 20)
+        AgentCall(metadataOf: AgentReference(.stonith, agent), timeout: .seconds(10)).invocation(on: host)
     }
 
     /// One run of an agent.
@@ -30,55 +33,44 @@ struct FenceAgentCall {
     func invocation(
         _ options: DeviceOptions, _ planned: Call, target: String?, timeout: Duration, _ context: FencerContext
     ) -> AgentInvocation? {
-        var device = options.device
+        let number = context.configuration.nodes.first { $0.name == target }?.number
+        return options.call(planned, target: target, nodeID: number, timeout: timeout).invocation(on: host)
+    }
+}
+
+extension DeviceOptions {
+    /// Returns the call with the device's parameters, and those that name the target.
+    fileprivate func call(_ planned: FenceAgentCall.Call, target: String?, nodeID: UInt32?, timeout: Duration)
+        -> AgentCall
+    {
+        var device = device
         if planned.skipsDelay { device.parameters.removeAll { $0.name == "delay" } }
-        if planned.outlet != nil { device.parameters.removeAll { DeviceOptions.plugParameters.contains($0.name) } }
-        var lines: [(String, String)] = [("action", planned.command)]
+        if planned.outlet != nil { device.parameters.removeAll { Self.plugParameters.contains($0.name) } }
+        var naming: [XMLElement.Attribute] = []
         if let target {
-            if device["nodename"] == nil, options.hostArgument != "nodename" { lines.append(("nodename", target)) }
-            if options.metadata?.parameter("nodeid") != nil, device["nodeid"] == nil,
-                let number = context.configuration.nodes.first(where: { $0.name == target })?.number
-            {
-                lines.append(("nodeid", String(number)))
+            if device["nodename"] == nil, hostArgument != "nodename" { naming.append(.init("nodename", target)) }
+            if metadata?.parameter("nodeid") != nil, device["nodeid"] == nil, let nodeID {
+                naming.append(.init("nodeid", String(nodeID)))
             }
             if let outlet = planned.outlet {
-                lines.append((options.hostArgument ?? "plug", outlet))
-            } else if let argument = options.hostArgument, device[argument] == nil {
-                lines.append((argument, options.port(of: target)))
+                naming.append(.init(hostArgument ?? "plug", outlet))
+            } else if let hostArgument, device[hostArgument] == nil {
+                naming.append(.init(hostArgument, port(of: target)))
             }
         }
-        for parameter in device.parameters where !isFencerParameter(parameter.name) {
-            lines.append((parameter.name, parameter.value))
-        }
-        var call = invocation(device.agent, options: lines, timeout: timeout, outputLimit: 64 << 10)
-        if device.parameters.contains(where: { $0.value == Secret.placeholder }) { call?.secretsResource = device.id }
-        return call
+        return AgentCall(
+            AgentReference(.stonith, device.agent), planned.command, of: device.id,
+            attributes: naming + device.parameters, timeout: timeout)
     }
+}
 
-    private func invocation(
-        _ agent: String, options: [(String, String)], timeout: Duration, outputLimit: Int
-    ) -> AgentInvocation? {
-        guard let program = AgentReference(.stonith, agent).fenceProgram else { return nil }
-        let options = (program.plugin.map { [("plugin", $0)] } ?? []) + options
-        var environment: [AgentInvocation.Variable] = [
-            .init("PATH", AgentInvocation.standardPath), .init("LC_ALL", "C"),
-            // This makes the agents drop their own timeouts of a few seconds, and rely on ours.
-            .init("PCMK_service", "pacemaker-fenced"),
-        ]
-        if let root = settings.root { environment.append(.init("LOCKSTEP_ROOT", root)) }
-        for variable in settings.extraEnvironment {
-            environment.removeAll { $0.name == variable.name }
-            environment.append(variable)
-        }
-        return AgentInvocation(
-            executables: settings.directories.fenceDirectories.map { "\($0)/\(program.name)" },
-            environment: environment,
-            standardInput: fenceAgentInput(options), timeout: timeout, outputLimit: outputLimit)
-    }
-
-    /// Whether a parameter is meant for the fencer and must not be passed to the agent.
-    private func isFencerParameter(_ name: String) -> Bool {
-        name == "action" || name.hasPrefix("pcmk_") || name.hasPrefix("CRM_meta_")
-            || ["crm_feature_set", "provides", "stonith-timeout"].contains(name)
+extension FencingDevice {
+    /// Returns the call with which the fencer asks for a target's `status` or, without a target, monitors the device.
+    package func query(about target: String?, metadata: AgentMetadata?) -> AgentCall {
+        let options = DeviceOptions(device: self, metadata: metadata)
+        let action = target == nil ? "monitor" : "status"
+        return options.call(
+            .init(command: options.command(action)), target: target, nodeID: nil,
+            timeout: options.timeout(action) ?? .seconds(60))
     }
 }

@@ -35,8 +35,6 @@ private struct ForcedOperation {
     /// The `OCF_CHECK_LEVEL`, or empty for the default.
     var level: String
     var action: String
-    var timeout = Duration.seconds(20)
-    var meta: [String: String] = [:]
 
     init?(_ arguments: Arguments) {
         let actions = [
@@ -53,23 +51,24 @@ private struct ForcedOperation {
     ///
     /// - Parameter resource: The resource ID, or `nil` to run an agent without a resource.
     /// - Throws: Always: `ProgramExit` with the agent's exit status, or the reason why the agent could not be run.
-    func run(
-        _ agent: AgentReference, of resource: String?, _ parameters: [(name: String, value: String)],
-        _ session: Session, _ arguments: Arguments
-    ) throws -> Never {
-        var variables = operationVariables(of: resource ?? "test", parameters, timeout: timeout)
-        variables += meta.sorted(by: <).map { ("OCF_RESKEY_CRM_meta_" + $0.replacing("-", with: "_"), $1) }
-        if !level.isEmpty { variables.append(("OCF_CHECK_LEVEL", level)) }
+    func run(_ call: AgentCall, of resource: String?, _ session: Session, _ arguments: Arguments) throws -> Never {
+        let agent = call.agent
+        var call = call
+        // With an interval of 0, a check is a probe.
+        call["CRM_meta_interval"] = "0"
+        if let timeout = arguments.value("timeout").flatMap({ Duration(intervalText: $0) }), timeout > .zero {
+            call.setTimeout(timeout)
+        }
+        if !level.isEmpty { call["OCF_CHECK_LEVEL"] = level }
         // `pcs resource debug-start --full` passes `--verbose` twice to trace the agent.
         if arguments.values.filter({ $0.option == "verbose" }).count > 1 {
-            variables.append(("OCF_TRACE_RA", "1"))
-            variables.append(("OCF_TRACE_FILE", "/dev/stderr"))
+            call.variables = [.init("OCF_TRACE_RA", "1"), .init("OCF_TRACE_FILE", "/dev/stderr")]
         }
         guard agent.standard == .ocf || session.agents.isUnit(agent) else {
             throw CommandFailure(
                 .unimplemented, "only OCF agents and systemd units can be run directly, and \(agent) is neither")
         }
-        guard let answer = session.agents.operate(agent, action, variables: variables) else {
+        guard let answer = try session.agents.run(call) else {
             if resource == nil { throw CommandFailure.usage("\(agent) is not a known resource") }
             throw CommandFailure(.notInstalled, "\(agent) is not installed on this node, or timed out")
         }
@@ -138,12 +137,12 @@ func forceOperationOfAgent(_ session: Session, _ arguments: Arguments) throws {
         parameters.append((name: sides[0], value: sides[1]))
     }
     let agent = AgentReference(standard, provider: arguments.value("provider"), type)
-    try operation.run(agent, of: nil, parameters, session, arguments)
+    try operation.run(AgentCall(agent, operation.action, parameters: parameters), of: nil, session, arguments)
 }
 
 /// Runs a forced operation for a resource, if one is requested. For a clone, it uses the cloned primitive.
 func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ arguments: Arguments) throws {
-    guard var operation = ForcedOperation(arguments) else { return }
+    guard let operation = ForcedOperation(arguments) else { return }
     let isClone = ["clone", "master"].contains(resource.name)
     let element = isClone ? resource.child("primitive") ?? resource : resource
     guard element.name == "primitive" else {
@@ -153,23 +152,15 @@ func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ a
     if ["start", "demote", "promote"].contains(operation.action), !arguments.has("force") {
         try requireNoInstance(of: element.id ?? id, session, for: operation.title)
     }
-    let (agent, parameters) = try agentWithParameters(of: element, session)
-    let reader = ConfigurationReader(try session.connection().document().configuration)
-    if let primitive = reader.primitives().first(where: { $0.id == element.id }) {
-        // Agents tell from this whether they have roles.
-        if let clone = reader.promotableClone(of: primitive) {
-            let limit = clone.meta["promoted-max"] ?? clone.meta["master-max"] ?? "1"
-            operation.meta = ["master-max": limit, "promoted-max": limit]
-        }
-        operation.meta.merge(primitive.meta.filter { !["timeout", "interval"].contains($0.key) }) { $1 }
+    let document = try session.connection().document()
+    var call = try agentCall(operation.action, of: element.id ?? id, in: document, session)
+    // Unlike the cluster, Pacemaker's crm_resource also passes the resource's own meta-attributes.
+    let primitive = ConfigurationReader(document.configuration).primitives { $0.id == element.id }.first
+    for (name, value) in (primitive?.meta ?? [:]).sorted(by: <) {
+        let variable = "CRM_meta_" + name.replacing("-", with: "_")
+        if call[variable] == nil { call[variable] = value }
     }
-    let configured = element.child("operations")?.children("op").first { $0["name"] == operation.action }
-    if let timeout = (arguments.value("timeout") ?? configured?["timeout"]).flatMap({ Duration(intervalText: $0) }),
-        timeout > .zero
-    {
-        operation.timeout = timeout
-    }
-    try operation.run(agent, of: id, parameters, session, arguments)
+    try operation.run(call, of: id, session, arguments)
 }
 
 /// Throws if the cluster is running a clone instance on this node, because the forced operation would interfere with

@@ -56,9 +56,9 @@ package let agentLevel = CommandLevel(
                 guard let pair = splitPair(word) else {
                     throw .usage("ra validate: unexpected argument \"\(word)\", expected NAME=VALUE")
                 }
-                return NameValue(name: pair.name, value: pair.value)
+                return (name: pair.name, value: pair.value)
             }
-            try validate(agent, values, "ra validate", session)
+            try validate(AgentCall(agent, "validate-all", parameters: values), "ra validate", session)
         },
     ])
 

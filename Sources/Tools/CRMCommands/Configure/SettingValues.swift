@@ -1,5 +1,6 @@
 internal import Agents
 internal import Basics
+internal import CIB
 internal import CIBReading
 internal import CRMSyntax
 internal import CommandSession
@@ -127,21 +128,14 @@ func validateParameters(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure.usage("configure validate-all: no resource specified")
     }
     let draft = try session.editor.draft()
-    let element = try draft.requireResource(id, ofKind: "primitive")
-    let template = try element["template"].map { (name) throws(CommandFailure) in try draft.requireResource(name) }
-    guard let agent = AgentReference(of: template ?? element) else {
-        throw CommandFailure(.configuration, "resource \(id) has no agent")
-    }
-    let own = element.values(in: "instance_attributes")
-    let inherited = template?.values(in: "instance_attributes") ?? []
-    try validate(
-        agent, inherited.filter { pair in !own.contains { $0.name == pair.name } } + own, id, session)
+    _ = try draft.requireResource(id, ofKind: "primitive")
+    try validate(try agentCall("validate-all", of: id, in: CIBDocument(draft.edited), session), id, session)
 }
 
 /// Runs an agent's `validate-all` action and prints its output.
-func validate(_ agent: AgentReference, _ values: [NameValue], _ subject: String, _ session: Session) throws {
-    let parameters = values.map { ($0.name, $0.value) }
-    guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters) else {
+func validate(_ call: AgentCall, _ subject: String, _ session: Session) throws {
+    let agent = call.agent
+    guard let answer = try session.agents.run(call) else {
         throw CommandFailure(
             .notInstalled, "\(subject): \(agent) is not installed on this node, or does not support validation")
     }

@@ -138,7 +138,7 @@ private func requireSoftware(of resource: XMLElement, _ session: Session) throws
     let parameters = resource.values(in: "instance_attributes").map { ($0.name, $0.value) }
     if agent == .virtualIP { return try checkAddress(Dictionary(parameters) { $1 }, session) }
     // Ignore other validation errors, which may go away once the resource's dependencies have started.
-    guard let answer = session.agents.ask(agent, "validate-all", parameters: parameters),
+    guard let answer = try session.agents.run(AgentCall(agent, "validate-all", parameters: parameters)),
         ResultCode(rawValue: answer.status) == .notInstalled
     else { return }
     throw CommandFailure(

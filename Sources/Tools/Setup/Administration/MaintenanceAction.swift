@@ -15,7 +15,7 @@ func runMaintenanceAction(_ session: Session, _ arguments: Arguments) throws {
         throw CommandFailure.usage("maintenance action: expected RESOURCE ACTION [ssh]")
     }
     let (id, action) = (words[0], words[1])
-    let element = try session.editor.draft().requireResource(id, ofKind: "primitive")
+    _ = try session.editor.draft().requireResource(id, ofKind: "primitive")
     let status = try session.cluster.status()
     let isHeld =
         status.summary.options.isInMaintenance
@@ -43,18 +43,22 @@ func runMaintenanceAction(_ session: Session, _ arguments: Arguments) throws {
                 advice: places.first.map { "Run the command on \($0)." })
         }
     }
-    let (agent, parameters) = try agentWithParameters(of: element, session)
+    var call = try agentCall(action, of: id, in: try session.connection().document(), session)
+    let agent = call.agent
+    // An action such as `off` would fence a node without the cluster's knowledge.
+    guard agent.standard != .stonith else {
+        throw CommandFailure.usage(
+            "maintenance action: \(id) is a fence device", advice: "To query it, run: stonith_admin --query \(id)")
+    }
     let known = session.agents.metadata(of: agent)?.actions.map(\.name) ?? []
     guard known.isEmpty || known.contains(action) || ["meta-data", "validate-all"].contains(action) else {
         throw CommandFailure.usage(
             "\(agent) does not support the action \"\(action)\"",
             advice: "Supported actions: " + list(known, last: "and"))
     }
-    let operation = element.child("operations")?.children("op").first { $0["name"] == action }
-    let timeout = operation?["timeout"].flatMap { Duration(intervalText: $0) } ?? .seconds(20)
-    let variables = operationVariables(
-        of: id, parameters, timeout: timeout, interval: action == "monitor" ? .seconds(10) : .zero)
-    guard let answer = session.agents.operate(agent, action, variables: variables) else {
+    // With an interval of 0, a monitor would be a probe.
+    if (call["CRM_meta_interval"] ?? "0") == "0" { call["CRM_meta_interval"] = action == "monitor" ? "10000" : "0" }
+    guard let answer = try session.agents.run(call) else {
         throw CommandFailure(.notInstalled, "\(agent) is not installed on this node, or timed out")
     }
     session.console.write(String(decoding: answer.text, as: UTF8.self))

@@ -227,10 +227,11 @@ struct FenceDeviceDialog {
     private func query(_ device: PlannedDevice, outlet: String?) throws(CommandFailure) {
         let name = (outlet.map { "outlet \($0) of " } ?? "") + "the fence device of \(device.node)"
         console.progress("querying the fence device of \(device.node) …")
-        var parameters = device.parameters.map { (name: $0.name, value: $0.value) }
-        if device["nodename"] == nil { parameters.append((name: "nodename", value: device.node)) }
-        let agent = AgentReference(.stonith, device.agent)
-        let answer = session.agents.ask(agent, "status", parameters: parameters)
+        // The secrets are not stored yet.
+        var typed = device
+        typed.secrets = []
+        let metadata = session.agents.metadata(of: AgentReference(.stonith, device.agent))
+        let answer = try session.agents.run(typed.configured.query(about: device.node, metadata: metadata))
         console.progress("")
         let outcome = answer.map {
             AgentOutcome(.exited($0.status), errorOutput: String(decoding: $0.text, as: UTF8.self))

@@ -17,17 +17,11 @@ package protocol AgentSource: AnyObject {
     func unit(of agent: AgentReference) -> UnitState?
     /// Returns the text of an OCF or fence agent's program, or `nil` if it cannot be read.
     func source(of agent: AgentReference) -> String?
-    /// Runs a read-only action of an OCF or fence agent locally: `validate-all`, or `monitor` for a fence device.
+    /// Runs an agent on this node, bypassing the cluster, with this node's secrets.
     ///
     /// - Returns: The combined standard output and error, or `nil` if the agent is not installed or times out.
-    func ask(_ agent: AgentReference, _ action: String, parameters: [(name: String, value: String)]) -> ProgramOutput?
-    /// Runs a resource operation on this node, bypassing the cluster. Returns `nil` if the agent is not installed or
-    /// times out.
-    ///
-    /// - Parameter variables: Additional environment variables. `OCF_RESKEY_CRM_meta_timeout` sets the time limit.
-    func operate(
-        _ agent: AgentReference, _ operation: String, variables: [(name: String, value: String)]
-    ) -> ProgramOutput?
+    /// - Throws: If a secret is missing.
+    func run(_ call: AgentCall) throws(CommandFailure) -> ProgramOutput?
 }
 
 extension AgentSource {

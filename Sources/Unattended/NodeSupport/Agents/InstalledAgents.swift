@@ -3,11 +3,13 @@ internal import CorosyncConf
 internal import Glibc
 internal import Linux
 package import ResourceHost
+internal import StateStorage
 internal import XMLTree
 
 /// The agents installed on this node. Their metadata is obtained by running them.
 package final class InstalledAgents: AgentSource {
-    private let directories: AgentDirectories
+    private let host: AgentHost
+    private var directories: AgentDirectories { host.directories }
     private var known: [AgentReference: AgentMetadata?] = [:]
     /// What each agent has printed as its metadata, so that it is run once and not for each resource.
     private var printed: [AgentReference: String?] = [:]
@@ -15,7 +17,14 @@ package final class InstalledAgents: AgentSource {
     /// The list of installed agents. It is loaded lazily, because most commands do not need it.
     package private(set) lazy var catalog = readCatalog()
 
-    package init(directories: AgentDirectories) { self.directories = directories }
+    /// - Parameter root: The node's root directory, or `nil` for the system paths.
+    package init(directories: AgentDirectories, root: String? = nil) {
+        let node = NodeDirectory(root: root)
+        let hasTools = access(node.agentTools + "/crm_attribute", X_OK) == 0
+        host = AgentHost(
+            directories: directories, stateDirectory: node.agentState, root: root,
+            extraEnvironment: hasTools ? AgentTools.environment(directory: node.agentTools) : [])
+    }
 
     /// Returns the agents in the system directories (or those set in corosync.conf), plus the agents shipped with this
     /// program in its build tree or installation prefix.
@@ -41,7 +50,7 @@ package final class InstalledAgents: AgentSource {
                 directories[keyPath: list].append(directory)
             }
         }
-        return InstalledAgents(directories: directories)
+        return InstalledAgents(directories: directories, root: root)
     }
 
     package func metadata(of agent: AgentReference) -> AgentMetadata? {
@@ -130,13 +139,11 @@ package final class InstalledAgents: AgentSource {
     }
 
     private func runForMetadata(_ agent: AgentReference, at path: String) -> String? {
-        let plugin = agent.fenceProgram?.plugin.map { ["--plugin=" + $0] } ?? []
-        let arguments = agent.standard == .stonith ? ["-o", "metadata"] + plugin : ["meta-data"]
-        var child = Subprocess(path, arguments, environment: environment(agent, "meta-data"))
-        child.input = .null
-        child.errorOutput = .null
+        guard let invocation = AgentCall(metadataOf: agent, timeout: .seconds(10)).invocation(on: host) else {
+            return nil
+        }
         do throws(SystemCallFailure) {
-            return String(decoding: try child.capture(timeout: .seconds(10), limit: 1 << 20).output, as: UTF8.self)
+            return String(decoding: try capture(invocation, at: path, includingErrors: false).text, as: UTF8.self)
         } catch {
             if error.code == EFBIG { faults[agent] = "the metadata of agent \(agent) exceeds the limit of 1 MiB" }
             if error.code == ETIMEDOUT {
@@ -146,47 +153,46 @@ package final class InstalledAgents: AgentSource {
         }
     }
 
-    package func ask(
-        _ agent: AgentReference, _ action: String, parameters: [(name: String, value: String)]
-    ) -> ProgramOutput? {
-        guard agent.standard == .stonith else {
-            // Agents require a resource name, even if no resource exists yet.
-            let name = [(name: "OCF_RESOURCE_INSTANCE", value: "test")]
-            return operate(
-                agent, action, variables: name + parameters.map { (name: "OCF_RESKEY_" + $0.name, value: $0.value) })
+    package func run(_ call: AgentCall) throws(CommandFailure) -> ProgramOutput? {
+        if resolved(call.agent) == .systemd {
+            return call.agent.isWellFormed ? operateUnit(call.agent.unitName, call.action, timeout: call.timeout) : nil
         }
-        guard let path = path(of: agent) else { return nil }
-        // The `pcmk_` options are for the cluster, not the agent.
-        let plugin = agent.fenceProgram?.plugin.map { [(name: "plugin", value: $0)] } ?? []
-        let options = [(name: "action", value: action)] + plugin + parameters.filter { !$0.name.hasPrefix("pcmk_") }
-        return runProgram(
-            path, [], environment: environment(agent, action) + ["PCMK_service=pacemaker-fenced"],
-            input: fenceAgentInput(options.map { ($0.name, $0.value) }), limit: .seconds(60),
-            includesStandardError: true)
+        guard var invocation = call.invocation(on: host),
+            let path = invocation.executables.first(where: { access($0, X_OK) == 0 })
+        else { return nil }
+        if let script = invocation.initScript {
+            invocation.environment += LocalUnits.environment(ofInitScript: script, action: invocation.arguments.first)
+        }
+        try fillInSecrets(of: &invocation)
+        return try? capture(invocation, at: path, includingErrors: true)
     }
 
-    package func operate(
-        _ agent: AgentReference, _ operation: String, variables: [(name: String, value: String)]
-    ) -> ProgramOutput? {
-        let timeout = variables.first { $0.name == "OCF_RESKEY_CRM_meta_timeout" }.flatMap { Int64($0.value) }
-        var values = variables.map { "\($0.name)=\($0.value)" }
-        // Init scripts call the monitor action "status".
-        let verb = operation == "monitor" ? "status" : operation
-        let command: (path: String, words: [String])
-        switch resolved(agent) {
-        case .ocf:
-            guard let path = path(of: agent) else { return nil }
-            command = (path, [operation])
-        case .lsb where agent.isWellFormed:
-            command = ("\(directories.initScriptDirectory)/\(agent.type)", [verb])
-            values += LocalUnits.environment(ofInitScript: agent.type, action: verb).map { "\($0.name)=\($0.value)" }
-        case .systemd where agent.isWellFormed:
-            return operateUnit(agent.unitName, operation, timeout: .milliseconds(timeout ?? 20_000))
-        default: return nil
+    private func fillInSecrets(of invocation: inout AgentInvocation) throws(CommandFailure) {
+        guard let owner = invocation.secretsResource else { return }
+        let path = NodeDirectory(root: host.root).secrets
+        let secrets = SecretDirectory(path: path)
+        guard let missing = invocation.reveal({ secrets.value(of: $0, ofResource: owner) }) else { return }
+        if access(path, R_OK | X_OK) != 0, errno == EACCES {
+            throw CommandFailure(
+                .insufficientPrivileges,
+                "the agent was not run, because only root may read the secret \(missing) of \(owner)",
+                advice: "Run the command as root.")
         }
-        return runProgram(
-            command.path, command.words, environment: environment(agent, operation) + values,
-            limit: .milliseconds(timeout ?? 20_000), includesStandardError: true)
+        throw CommandFailure(
+            .configuration, "the agent was not run, because this node does not have the secret \(missing) of \(owner)",
+            advice: "To store it, run: crm resource secret \(owner) set \(missing)")
+    }
+
+    private func capture(_ invocation: AgentInvocation, at path: String, includingErrors: Bool)
+        throws(SystemCallFailure) -> ProgramOutput
+    {
+        // Without this variable, shell agents print their messages instead of logging them.
+        let environment = invocation.environment.filter { $0.name != "HA_LOGFACILITY" }
+        var child = Subprocess(path, invocation.arguments, environment: environment.map { "\($0.name)=\($0.value)" })
+        child.input = invocation.standardInput.isEmpty ? .null : .bytes(invocation.standardInput)
+        child.errorOutput = .null
+        let result = try child.capture(includingErrors: includingErrors, timeout: invocation.timeout, limit: 1 << 20)
+        return ProgramOutput(status: result.termination.shellStatus, text: result.output)
     }
 
     package func source(of agent: AgentReference) -> String? {
@@ -195,23 +201,8 @@ package final class InstalledAgents: AgentSource {
 
     /// Returns the path of an OCF or fence agent, or `nil` if it is not installed.
     private func path(of agent: AgentReference) -> String? {
-        let fence = agent.fenceProgram
-        guard agent.isWellFormed || fence != nil else { return nil }
-        let paths: [String]
-        switch agent.standard {
-        case .ocf: paths = directories.ocfDirectories.map { "\($0)/\(agent.provider ?? "")/\(agent.type)" }
-        case .stonith: paths = directories.fenceDirectories.map { "\($0)/\(fence?.name ?? agent.type)" }
-        case .systemd, .lsb, .service: return nil
-        }
-        return paths.first { access($0, X_OK) == 0 }
-    }
-
-    private func environment(_ agent: AgentReference, _ action: String) -> [String] {
-        [
-            "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "OCF_ROOT=\(directories.ocfRoot)",
-            "OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1", "__OCF_ACTION=\(action)",
-            "OCF_RESOURCE_TYPE=\(agent.type)", "OCF_RESOURCE_PROVIDER=\(agent.provider ?? "")",
-        ]
+        guard agent.standard == .ocf || agent.standard == .stonith else { return nil }
+        return host.executables(of: agent).first { access($0, X_OK) == 0 }
     }
 }
 

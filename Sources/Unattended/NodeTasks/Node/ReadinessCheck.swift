@@ -204,18 +204,17 @@ struct ReadinessCheck {
     }
 
     private func validate(_ primitive: ConfiguredPrimitive) -> NodeFinding? {
-        let variables =
-            [
-                ("OCF_RESOURCE_INSTANCE", primitive.id), ("OCF_RESKEY_CRM_meta_timeout", "10000"),
-                ("OCF_RESKEY_CRM_meta_on_node", node.name),
-                // At the default level, an agent may check only its parameters, and nothing on this host.
-                ("OCF_CHECK_LEVEL", "10"),
-            ]
-            + node.parameters(of: primitive).map { ("OCF_RESKEY_" + $0.key, $0.value) }
-        guard let agent = AgentReference(of: primitive.element),
-            let answer = agents.operate(agent, "validate-all", variables: variables),
-            ResultCode(rawValue: answer.status) == .notInstalled
-        else { return nil }
+        guard let agent = AgentReference(of: primitive.element) else { return nil }
+        var call = AgentCall(
+            agent, "validate-all", of: primitive.id, attributes: node.reader.parameters(of: primitive, on: node.name),
+            timeout: .zero)
+        call.setTimeout(.seconds(10))
+        call["CRM_meta_on_node"] = node.name
+        // At the default level, an agent may check only its parameters, and nothing on this host.
+        call["OCF_CHECK_LEVEL"] = "10"
+        guard let answer = try? agents.run(call), ResultCode(rawValue: answer.status) == .notInstalled else {
+            return nil
+        }
         let text = String(decoding: answer.text, as: UTF8.self)
         // A known agent that has tried to write is only missing a directory that its start would create.
         let wasDenied = text.contains("Permission denied") || text.contains("Operation not permitted")

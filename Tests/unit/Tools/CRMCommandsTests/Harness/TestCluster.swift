@@ -157,28 +157,22 @@ final class TestAgents: AgentSource {
     }
 
     /// `state=bad` is the only value that the agents refuse; with `state=absent` they miss their program.
-    func ask(_ agent: AgentReference, _ action: String, parameters: [(name: String, value: String)]) -> ProgramOutput? {
-        if agent.standard == .stonith, parameters.contains(where: { $0 == ("ip", "nowhere") }) {
+    func run(_ call: AgentCall) -> ProgramOutput? {
+        if call.agent.standard == .stonith, call["ip"] == "nowhere" {
             let words =
                 "2026-01-01 00:00:00,000 ERROR: Connection refused\n\n2026-01-01 00:00:00,001 ERROR: Please use '-h' for usage\n"
             return ProgramOutput(status: 1, text: Array(words.utf8))
         }
-        if agent.standard == .stonith, parameters.contains(where: { $0 == ("username", "guest") }) {
+        if call.agent.standard == .stonith, call["username"] == "guest" {
             return ProgramOutput(
                 status: 0, text: Array("2026-01-01 00:00:00,000 WARNING: few   rights\nStatus: ON\n".utf8))
         }
-        return operate(agent, action, variables: parameters.map { ("OCF_RESKEY_" + $0.name, $0.value) })
-    }
-
-    func operate(
-        _ agent: AgentReference, _ operation: String, variables: [(name: String, value: String)]
-    ) -> ProgramOutput? {
-        guard catalog.agents.contains(agent) else { return nil }
-        if variables.contains(where: { $0 == ("OCF_RESKEY_state", "absent") }) {
+        guard catalog.agents.contains(call.agent) else { return nil }
+        if call["state"] == "absent" {
             return ProgramOutput(status: 5, text: Array("ocf-exit-reason:no such program\n".utf8))
         }
-        let isBad = variables.contains { $0 == ("OCF_RESKEY_state", "bad") }
-        if variables.contains(where: { $0 == ("OCF_TRACE_RA", "1") }) {
+        let isBad = call["state"] == "bad"
+        if call.variables.contains(.init("OCF_TRACE_RA", "1")) {
             return ProgramOutput(status: 0, text: Array("+ exit 0\n".utf8))
         }
         return ProgramOutput(status: isBad ? 6 : 0, text: isBad ? Array("state is bad\n".utf8) : [])
@@ -219,7 +213,7 @@ struct Outcome {
 func run(
     _ line: String, on cluster: TestCluster, input: [String] = [], isTerminal: Bool = false,
     environment: [String: String] = [:], width: Int? = nil, interruptions: Interruptions = Interruptions(),
-    secretReader: ((String) -> String?)? = nil, asCrmsh: Bool = false
+    secretReader: ((String) -> String?)? = nil, asCrmsh: Bool = false, agents: any AgentSource = TestAgents()
 ) throws -> Outcome {
     var outcome = Outcome(status: 0, output: "", errors: "")
     var rest = input
@@ -234,7 +228,7 @@ func run(
                 guard case .file(let path)? = options.place else { return cluster }
                 let origin = CIBOrigin(node: "n1", client: "test", user: "root", seconds: 0)
                 return FileConnection(path: path, origin: origin)
-            }, agents: { _ in TestAgents() }, now: { WallTime(seconds: 1_000_000_000) }, pause: { _ in },
+            }, agents: { _ in agents }, now: { WallTime(seconds: 1_000_000_000) }, pause: { _ in },
             hostName: "n1", cancelWait: { _ in cluster.calls.append("end waiting") }, interruptions: interruptions),
         dispatcher: CommandTable())
     let words = try splitLines(line).first?.words ?? []
