@@ -3,11 +3,10 @@ import CIBReading
 import XMLTree
 
 extension ConstraintReader {
-    mutating func readConstraints() {
+    mutating func readConstraints(in section: XMLElement?) {
         constraints.tickets = state.tickets
         applyHealth()
-        for element in state.input.cib.child("configuration")?.child("constraints")?.children ?? []
-        where element.id != nil && isWithinLifetime(element) {
+        for element in section?.children ?? [] where element.id != nil && isWithinLifetime(element) {
             switch element.name {
             case "rsc_location": readLocation(element)
             case "rsc_colocation": readColocation(element)

@@ -1,10 +1,15 @@
 import Basics
+import XMLTree
 
 /// The scheduler's second phase: reads the configured constraints, adds the implicit ones of groups, clones and
 /// bundles, and computes the initial scores.
-func readConstraints(_ state: ClusterState, _ shared: inout SharedPhaseState) -> ConstraintSet {
+///
+/// - Parameter section: A `constraints` element to read in place of the CIB's.
+func readConstraints(_ state: ClusterState, _ shared: inout SharedPhaseState, in section: XMLElement? = nil)
+    -> ConstraintSet
+{
     var reader = ConstraintReader(state: state, placement: state.present, shared: shared)
-    reader.readConstraints()
+    reader.readConstraints(in: section ?? state.input.cib.child("configuration")?.child("constraints"))
     reader.applyNodeCriteria()
     reader.addInternalConstraints()
     shared = reader.shared

@@ -5,12 +5,23 @@ import Basics
 extension DecidingPhase {
     mutating func add(_ colocation: Colocation) {
         let position = placement.colocations.append(colocation)
-        var asDependent = placement.colocations.asDependent[colocation.dependent]
-        insertByPrimary(position, into: &asDependent)
-        placement.colocations.asDependent[colocation.dependent] = asDependent
-        var asPrimary = placement.colocations.asPrimary[colocation.primary]
-        insertByDependent(position, into: &asPrimary)
-        placement.colocations.asPrimary[colocation.primary] = asPrimary
+        let (dependent, primary) = (colocation.dependent, colocation.primary)
+        let asDependent = place(of: primary, in: placement.colocations.asDependent[dependent], by: \.primary)
+        placement.colocations.asDependent.insert(position, at: asDependent, for: dependent)
+        let asPrimary = place(of: dependent, in: placement.colocations.asPrimary[primary], by: \.dependent)
+        placement.colocations.asPrimary.insert(position, at: asPrimary, for: primary)
+    }
+
+    /// Returns where a new colocation belongs in a resource's list, given the resource at its other end.
+    private func place(of other: ResourceIndex, in list: [Int], by side: (Colocation) -> ResourceIndex) -> Int {
+        func precedes(_ position: Int) -> Bool { comparePriority(other, side(placement.colocations[position])) <= 0 }
+        guard placement.colocations.isSorted else { return list.firstIndex(where: precedes) ?? list.count }
+        var range = list.indices
+        while !range.isEmpty {
+            let middle = range.lowerBound + range.count / 2
+            range = precedes(list[middle]) ? range.lowerBound..<middle : middle + 1..<range.upperBound
+        }
+        return range.lowerBound
     }
 }
 
@@ -182,7 +193,7 @@ extension SchedulerContext {
     /// Compares two resources to decide whose colocations are processed first. The result is negative if `left` comes
     /// first. The criteria are priority, type (bundle, clone, group, primitive), promotable before other clones, and
     /// ID.
-    private func comparePriority(_ left: ResourceIndex, _ right: ResourceIndex) -> Int {
+    fileprivate func comparePriority(_ left: ResourceIndex, _ right: ResourceIndex) -> Int {
         if left == right { return 0 }
         let (first, second) = (placement[left].priority, placement[right].priority)
         if first != second { return first > second ? -1 : 1 }

@@ -29,6 +29,11 @@ struct PositionLists: Sendable {
             lists[resource.int] = newValue
         }
     }
+
+    mutating func insert(_ position: Int, at place: Int, for resource: ResourceIndex) {
+        while lists.count <= resource.int { lists.append([]) }
+        lists[resource.int].insert(position, at: place)
+    }
 }
 
 /// The `resource-discovery` mode, which determines whether a resource is probed on a node.
@@ -79,6 +84,8 @@ struct ColocationTable: Sendable {
     var asDependent = PositionLists()
     /// The colocations in which each resource is the primary.
     var asPrimary = PositionLists()
+    /// Whether these lists are still in the order of the resources' priorities, which placement changes.
+    var isSorted = true
 
     subscript(position: Int) -> Colocation { _read { yield colocations[position] } }
 

@@ -13,6 +13,10 @@ extension Planner {
     /// runs them.
     private static let propagationDepthLimit = 400
 
+    /// The number of predecessors from which an action is not recalculated within its own recalculation. Every changed
+    /// predecessor asks for that, which would take quadratic time.
+    private static let wideActionLimit = 100
+
     /// Recalculates whether the action `then` has to be executed and whether it can run, based on the actions ordered
     /// before it. If anything changes, the actions ordered before and after it are recalculated too.
     mutating func propagate(to then: ActionIndex) {
@@ -31,18 +35,27 @@ extension Planner {
     }
 
     private mutating func propagateOnce(to then: ActionIndex) {
+        if !wideRecalculations.isEmpty, wideRecalculations[then] != nil {
+            wideRecalculations[then] = true
+            return
+        }
         let flagsBefore = plan.actions[then].flags
         if plan.actions[then].requiredRunnable > 0 {
             plan.actions[then].runnableBefore = 0
             plan.actions[then].flags.remove(.runnable)
         }
         var changed: EdgeChange = []
+        var isWide: Bool?
         var nextEdge = plan.actions[then].firstBefore
         while let edge = nextEdge {
             changed.remove(.first)
             changed.formUnion(applyEdge(edge, then))
             if changed.contains(.first) {
                 let first = edgeFirst
+                if isWide == nil {
+                    isWide = hasManyPredecessors(then)
+                    if isWide == true { wideRecalculations[then] = false }
+                }
                 propagateToSuccessors(first)
                 propagate(to: first)
             }
@@ -51,12 +64,26 @@ extension Planner {
         if plan.actions[then].requiredRunnable > 0 {
             if flagsBefore == plan.actions[then].flags { changed.remove(.then) } else { changed.insert(.then) }
         }
-        guard changed.contains(.then) else { return }
+        let isAskedAgain = isWide == true && wideRecalculations.removeValue(forKey: then) == true
+        guard changed.contains(.then) else {
+            if isAskedAgain { propagate(to: then) }
+            return
+        }
         if flagsBefore.contains(.runnable), !plan.actions[then].flags.contains(.runnable) {
             blockColocationDependents(then)
         }
         propagate(to: then)
         propagateToSuccessors(then)
+    }
+
+    private func hasManyPredecessors(_ action: ActionIndex) -> Bool {
+        var count = 0
+        var next = plan.actions[action].firstBefore
+        while let edge = next, count < Self.wideActionLimit {
+            count += 1
+            next = plan.edges[edge].nextBefore
+        }
+        return count == Self.wideActionLimit
     }
 
     /// Updates the flags of all actions that are ordered directly after `action`.

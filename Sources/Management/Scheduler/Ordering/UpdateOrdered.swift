@@ -7,7 +7,10 @@ extension Planner {
         guard let resource = plan.actions[action].resource else { return plan.actions[action].flags }
         switch state.resources[resource].variant {
         case .primitive: return plan.actions[action].flags
-        case .group: return groupFlags(action, resource, node)
+        case .group:
+            return cachedFlags(of: action, on: node, parts: children(of: resource).count) {
+                $0.groupFlags(action, resource, node)
+            }
         case .clone: return collectiveFlags(action, children(of: resource), node)
         case .bundle: return bundleFlags(action, resource, node)
         }

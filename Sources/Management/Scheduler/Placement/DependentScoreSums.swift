@@ -115,11 +115,15 @@ struct DependentScoreSums: Sendable {
 }
 
 extension Placer {
+    /// How far an explanation follows a chain of dependents. The preferences of those beyond count as the next one's.
+    private static let explainedDepth = 12
+
     /// Adds the node preferences of a colocation's direct and indirect dependents to the scores in `row`, using a
     /// cached sum. `position` is the colocation's index. Returns `false` if no cached sum can be used; the caller must
     /// then visit the dependents one by one.
     mutating func addCachedScoreSum(_ position: Int, factor: Float, to row: inout ScoreRow) -> Bool {
-        if shared.ledger != nil { return false }  // An explanation needs each contribution separately.
+        // An explanation needs each contribution separately.
+        if shared.ledger != nil, dependentDepth < Self.explainedDepth { return false }
         scoreSums.invalidate(placement.takeChanges())
         guard let sum = cachedScoreSum(position) else { return false }
         if state.nodeOrder.allSatisfy({ sum.cells[$0.int].isZero || !row[$0.int].canChange }) { return true }
@@ -128,6 +132,12 @@ extension Placer {
         for node in state.nodeOrder where row[node.int].isCandidate {
             guard let score = sum.cells[node.int].added(to: row[node.int].score) else { return false }
             result[node.int].score = score
+        }
+        for node in state.nodeOrder where shared.ledger != nil && result[node.int].score != row[node.int].score {
+            let score = result[node.int].score
+            let colocation = placement.colocations[position]
+            let amount = score.isInfinite || score.isMinusInfinite ? score : score + -row[node.int].score
+            shared.ledger?.recordDependentScore(colocation.dependent, node, amount, colocation, factor)
         }
         row = result
         return true

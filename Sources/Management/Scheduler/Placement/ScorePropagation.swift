@@ -47,7 +47,11 @@ extension Placer {
             return
         }
         placement[source].flags.insert(.updatingScores)
-        defer { placement[source].flags.remove(.updatingScores) }
+        dependentDepth += 1
+        defer {
+            placement[source].flags.remove(.updatingScores)
+            dependentDepth -= 1
+        }
         let mark = shared.ledger?.mark
         var target = target
         var work: ScoreRow

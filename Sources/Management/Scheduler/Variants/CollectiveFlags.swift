@@ -21,16 +21,23 @@ struct CollectiveFlags: Sendable {
 }
 
 extension Planner {
-    /// The minimum number of instances at which the flags of a clone or bundle action are cached.
+    /// The minimum number of instances or members at which the flags of an action are cached.
     private static let cachingThreshold = 8
 
     /// Returns the flags of a clone or bundle action, derived from its instances' actions.
     mutating func collectiveFlags(_ action: ActionIndex, _ instances: [ResourceIndex], _ node: NodeIndex?)
         -> Action.Flags
     {
-        guard instances.count >= Self.cachingThreshold else { return readCollectiveFlags(action, instances, node) }
+        cachedFlags(of: action, on: node, parts: instances.count) { $0.readCollectiveFlags(action, instances, node) }
+    }
+
+    /// Returns what `read` derives from the actions of a resource's instances or members.
+    mutating func cachedFlags(
+        of action: ActionIndex, on node: NodeIndex?, parts: Int, read: (inout Planner) -> Action.Flags
+    ) -> Action.Flags {
+        guard parts >= Self.cachingThreshold else { return read(&self) }
         if let known = collectiveFlags.flags(of: action, on: node, at: plan.actions.changeCount) { return known }
-        let flags = readCollectiveFlags(action, instances, node)
+        let flags = read(&self)
         collectiveFlags.store(flags, of: action, on: node, at: plan.actions.changeCount)
         return flags
     }

@@ -19,7 +19,7 @@ import XMLTree
             var shared = SharedPhaseState(input)
             let state = readCluster(input, &shared)
             var constraints = ConstraintReader(state: state, placement: state.present, shared: shared)
-            constraints.readConstraints()
+            constraints.readConstraints(in: reader.configuration.child("constraints"))
             for primitive in reader.primitives() where !primitive.isCloned {
                 guard let index = state.resourceByID[primitive.id] else { continue }
                 let place: Comment = "\(primitive.id) of seed \(seed)"

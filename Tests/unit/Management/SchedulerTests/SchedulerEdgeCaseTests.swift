@@ -81,6 +81,26 @@ import XMLTree
             .map { "\($0.operation) \($0.resource?.id ?? "") \($0.node ?? "")" }.sorted()
     }
 
+    @Test func everyMemberOfALargeOrderSetRestartsWithTheFirst() throws {
+        let names = (0...150).map { "r\($0)" }
+        let members = names.dropFirst().map { #"<resource_ref id="\#($0)"/>"# }.joined()
+        let output = try decide(
+            names.map { #"<primitive id="\#($0)" class="ocf" provider="pacemaker" type="Dummy"/>"# }.joined(),
+            constraints: """
+                <rsc_location id="off" rsc="r0" node="n1" score="-INFINITY"/>
+                <rsc_location id="home" rsc-pattern="^r" node="n1" score="1"/>
+                <rsc_order id="o"><resource_set id="first"><resource_ref id="r0"/></resource_set>
+                <resource_set id="then" sequential="false">\(members)</resource_set></rsc_order>
+                """,
+            status: state(1, names.map { history($0, result($0, "start", 0, call: 1)) }.joined())
+                + state(2, names.map { history($0, result($0, "monitor", 7, call: 1)) }.joined()),
+            options: ["stonith-enabled": "false"], matchesPacemaker: true)
+        let actions = output.graph.actions.filter { $0.kind == .resource }
+        for operation in ["stop", "start"] {
+            #expect(Set(actions.filter { $0.operation == operation }.compactMap(\.resource?.id)) == Set(names))
+        }
+    }
+
     @Test func applicationInMaintenanceLetsGoOfASharedAddress() throws {
         #expect(try handover(maintaining: "reports") == ["start vip n2", "start web n2", "stop vip n1", "stop web n1"])
     }
