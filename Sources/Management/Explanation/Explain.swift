@@ -11,6 +11,8 @@ package struct ExplanationRequest: Sendable, Equatable {
     package var whyNotNode: String?
     /// The maximum number of scheduler runs for the what-if search. The default is 300; 0 disables the search.
     package var searchLimit: Int
+    /// Whether the search also ends after a fixed amount of work, which makes it shorter in a large cluster.
+    package var limitsWork = true
     /// Whether to add a note when the partition has no quorum. Callers that can give a more detailed reason turn this
     /// off.
     package var mentionsQuorum = true
@@ -65,11 +67,14 @@ package func explain(_ request: ExplanationRequest, _ input: SchedulerInput) thr
     let goal: SearchGoal = request.whyNotNode == nil ? .differs : wanted.map { .runs(on: $0) } ?? .differs
     let search =
         request.searchLimit > 0
-        ? WhatIfSearch(cluster, leaves, goal: goal, limit: request.searchLimit).run() : WhatIfSearch.Result()
+        ? WhatIfSearch(cluster, leaves, goal: goal, limit: request.searchLimit, limitsWork: request.limitsWork).run()
+        : WhatIfSearch.Result()
     return Explanation(
         resource: request.resource, whyNotNode: request.whyNotNode, subjects: subjects,
         alterations: search.alterations, combination: search.combination, neededPreference: search.neededPreference,
-        triedCount: search.triedCount, remarks: cluster.remarks(mentionsQuorum: request.mentionsQuorum))
+        triedCount: search.triedCount, isCutShort: search.isCutShort,
+        offersFullSearch: search.isCutShort && request.limitsWork,
+        remarks: cluster.remarks(mentionsQuorum: request.mentionsQuorum))
 }
 
 /// What the transition does to a node, and why. `sentence` is printed after the node name, so it has no subject. An

@@ -20,6 +20,10 @@ package struct Explanation: Sendable {
     package var neededPreference: NeededPreference?
     /// The number of candidate changes that were simulated one at a time to find `alterations`.
     package var triedCount: Int
+    /// Whether the search has reached a limit, so that there may be changes that it has not found.
+    package var isCutShort: Bool
+    /// Whether a search without `limitsWork` would go further.
+    package var offersFullSearch: Bool
     /// Notes on cluster-wide conditions, such as loss of quorum or maintenance mode.
     package var remarks: [String]
 }

@@ -13,19 +13,24 @@ struct ConstraintIndex {
     let constraints: [XMLElement]
     private var entries: [String: Entry] = [:]
     private var namesOfConstraint: [Set<String>] = []
+    /// The positions of the constraints that refer to each resource, in ascending order.
+    private var positionsByName: [String: [Int]] = [:]
+    private var positionsWithPattern: [Int] = []
     private let tags: [String: [String]]
 
     init(_ cib: XMLElement) {
         let configuration = cib.child("configuration")
         constraints = configuration?.child("constraints")?.children.filter { $0.id != nil } ?? []
         tags = Self.readTags(configuration)
-        for constraint in constraints {
+        for (position, constraint) in constraints.enumerated() {
             if let id = constraint.id { entries[id] = Entry(constraint: constraint) }
             for part in constraint.children {
                 guard let id = part.id, entries[id] == nil else { continue }
                 entries[id] = Entry(constraint: constraint, rule: part.name == "rule" ? part : nil)
             }
             namesOfConstraint.append(resources(in: constraint))
+            for name in namesOfConstraint[position] { positionsByName[name, default: []].append(position) }
+            if constraint["rsc-pattern"] != nil { positionsWithPattern.append(position) }
         }
     }
 
@@ -58,24 +63,24 @@ struct ConstraintIndex {
     /// Returns the constraints that refer to any of the resources in `names`. Every constraint with an `rsc-pattern` is
     /// included too, whether or not the pattern matches.
     func constraints(naming names: Set<String>) -> [XMLElement] {
-        constraints.indices.filter {
-            !namesOfConstraint[$0].isDisjoint(with: names) || constraints[$0]["rsc-pattern"] != nil
-        }
-        .map { constraints[$0] }
+        positions(naming: names).union(positionsWithPattern).sorted().map { constraints[$0] }
     }
+
+    private func positions(naming names: Set<String>) -> Set<Int> { Set(names.flatMap { positionsByName[$0] ?? [] }) }
 
     /// Returns these resources and all others that share a constraint with one of them.
     func neighbors(of names: Set<String>) -> Set<String> {
-        namesOfConstraint.filter { !$0.isDisjoint(with: names) }.reduce(into: names) { $0.formUnion($1) }
+        positions(naming: names).reduce(into: names) { $0.formUnion(namesOfConstraint[$1]) }
     }
 
     /// Returns the ID of a constraint between two resources, or `nil` if there is none. `kind` is the element name,
     /// such as `rsc_order`. `first` and `second` each hold the IDs of one resource and its ancestors.
     func constraint(_ kind: String, _ first: Set<String>, _ second: Set<String>) -> String? {
-        for (constraint, names) in zip(constraints, namesOfConstraint)
-        where constraint.name == kind && !names.isDisjoint(with: first) && !names.isDisjoint(with: second) {
-            return constraint.id
-        }
-        return nil
+        // One of the two may be a resource on which all others depend.
+        let counts = [first, second].map { $0.reduce(0) { $0 + (positionsByName[$1]?.count ?? 0) } }
+        let (rarer, other) = counts[0] <= counts[1] ? (first, second) : (second, first)
+        return positions(naming: rarer).filter { position in
+            constraints[position].name == kind && other.contains(where: namesOfConstraint[position].contains)
+        }.min().flatMap { constraints[$0].id }
     }
 }

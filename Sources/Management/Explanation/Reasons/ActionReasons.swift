@@ -37,8 +37,7 @@ extension Reasoning {
     /// result is empty if there is no start or the resource does not require fencing.
     private func fencingWaitReasons(_ action: Ledger.Action?) -> [String] {
         guard resource.state.contains(.needsFencing), action != nil else { return [] }
-        let fenced = cluster.ledger.actions.filter { $0.task == "stonith" && $0.isRequired }.compactMap(\.node)
-        return fenced.flatMap { node in
+        return cluster.fencedNodes.flatMap { node in
             let name = cluster.nodeName(node)
             return [
                 "It cannot start until \(name) has been fenced.",

@@ -8,7 +8,7 @@ extension Explanation {
             "resource": .string(resource), "why-not": whyNotNode.map(JSON.string),
             "subjects": .array(subjects.map(\.json)), "alterations": .array(alterations.map(\.json)),
             "combination": combination?.json, "needed-preference": neededPreference?.json,
-            "remarks": .array(remarks.map(JSON.string)),
+            "search-cut-short": isCutShort ? .bool(true) : nil, "remarks": .array(remarks.map(JSON.string)),
         ])
     }
 }

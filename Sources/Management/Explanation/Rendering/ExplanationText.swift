@@ -148,7 +148,9 @@ package struct ExplanationText {
                 "• No single change is enough. With all of these (\(combination.texts.joined(separator: "; "))), \(combination.result).",
                 indent: 2, hanging: 4)
         }
-        if lines.isEmpty, explanation.triedCount > 0, explanation.neededPreference?.score == nil {
+        if lines.isEmpty, !explanation.isCutShort, explanation.triedCount > 0,
+            explanation.neededPreference?.score == nil
+        {
             title(heading)
             lines.append("  None of the \(explanation.triedCount) simulated changes made a difference.")
         }
@@ -169,6 +171,12 @@ package struct ExplanationText {
                     "• No location score would move it to \(preference.node), not even INFINITY.", indent: 2, hanging: 4
                 )
             }
+        }
+        if explanation.isCutShort {
+            let finding = lines.isEmpty ? " before it found a change." : ", so there may be other changes."
+            let advice = explanation.offersFullSearch ? " For a longer search, add --full-search." : ""
+            title(heading)
+            lines += wrapped("The search was cut short" + finding + advice, indent: 2, hanging: 2)
         }
         return lines
     }

@@ -11,6 +11,7 @@ struct WhatIfCandidates {
     /// be reached through at most three constraints, or is a parent or member of such a resource.
     private let names: Set<String>
     private let recorded: Set<String>
+    private let causes: Set<String>
 
     init(_ cluster: ExplainedCluster, _ leaves: [Int]) {
         self.cluster = cluster
@@ -28,18 +29,36 @@ struct WhatIfCandidates {
         }
         names = reach
         var recorded: Set<String> = []
-        for leaf in leaves {
-            for member in cluster.selfAndAncestors(leaf) {
-                for contribution in cluster.contributions(to: member) {
-                    if let id = cluster.constraint(of: contribution.cause) { recorded.insert(id) }
-                    if case .dependent(_, let source, _) = contribution.cause {
-                        recorded.formUnion(
-                            cluster.contributions(to: source).compactMap { cluster.constraint(of: $0.cause) })
-                    }
+        var sources: Set<Int> = []
+        for member in Set(leaves.flatMap(cluster.selfAndAncestors)) {
+            for contribution in cluster.contributions(to: member) {
+                if let id = cluster.constraint(of: contribution.cause) { recorded.insert(id) }
+                if case .dependent(_, let source, _) = contribution.cause, sources.insert(source).inserted {
+                    recorded.formUnion(
+                        cluster.contributions(to: source).compactMap { cluster.constraint(of: $0.cause) })
                 }
             }
         }
         self.recorded = recorded
+        causes = Self.causes(of: leaves, cluster)
+    }
+
+    /// Returns the IDs of the resources whose actions, directly or not, require or block those of `leaves`.
+    private static func causes(of leaves: [Int], _ cluster: ExplainedCluster) -> Set<String> {
+        let actions = cluster.ledger.actions
+        var pending = leaves.flatMap { cluster.actions(of: $0) }
+        var seen = Set(pending)
+        var causes: Set<String> = []
+        while let next = pending.popLast() {
+            for cause in [actions[next].requiredBy, actions[next].blockedBy].compactMap(\.self)
+            where seen.insert(cause).inserted {
+                pending.append(cause)
+                if let owner = actions[cause].resource {
+                    causes.insert(cluster.ledger.resources[owner].configurationID)
+                }
+            }
+        }
+        return causes
     }
 
     /// Returns the named resources together with their parents and members.
@@ -76,6 +95,10 @@ struct WhatIfCandidates {
         let all = cluster.configuration.constraints
         let tied = cluster.configuration.constraints(naming: names)
         let related = Set(tied.compactMap(\.id))
+        var uninfluential: Set<String> = []
+        for contribution in cluster.ledger.contributions {
+            if case .colocation(let cause) = contribution.cause, !cause.hasInfluence { uninfluential.insert(cause.id) }
+        }
         return (all.count <= 100 ? all : tied).flatMap { constraint -> [WhatIfChange] in
             guard let id = constraint.id else { return [] }
             let kind: String
@@ -92,10 +115,7 @@ struct WhatIfCandidates {
                     command: "crm configure delete \(id)",
                     weight: recorded.contains(id) ? 0 : related.contains(id) ? 3 : 5)
             ]
-            let isUninfluential = cluster.ledger.contributions.contains {
-                if case .colocation(let cause) = $0.cause { cause.id == id && !cause.hasInfluence } else { false }
-            }
-            if isUninfluential {
+            if uninfluential.contains(id) {
                 result.append(
                     WhatIfChange(
                         .setInfluence(id), "influence", id, "if colocation constraint \(id) had influence=true",
@@ -110,19 +130,19 @@ struct WhatIfCandidates {
     private var subjects: [String] { unique(leaves.map { cluster.ledger.resources[$0].configurationID }) }
 
     /// The IDs of the resources whose settings are worth changing in a simulation: the resources being explained, those
-    /// that compete with them for node capacity, and up to 30 primitives related to them by constraints.
+    /// that compete with them for node capacity, and those related to them by constraints. There are up to 30 of each kind.
     private var involved: [String] {
         let others = cluster.ledger.resources.filter {
             $0.kind == .primitive && names.contains($0.configurationID) && !$0.state.contains(.internal)
         }
-        return unique(subjects + competitors + others.prefix(30).map(\.configurationID))
+        return unique(subjects.prefix(30) + competitors + others.prefix(30).map(\.configurationID))
     }
 
     /// The IDs of up to 30 assigned primitives that have utilization attributes. The list is empty unless a resource
     /// being explained was banned from a node for lack of capacity.
     private var competitors: [String] {
-        let isShort = cluster.ledger.contributions.contains {
-            if case .utilization = $0.cause { leaves.contains($0.resource) } else { false }
+        let isShort = leaves.flatMap { cluster.contributions(to: $0) }.contains {
+            if case .utilization = $0.cause { true } else { false }
         }
         guard isShort else { return [] }
         return cluster.ledger.resources.filter {
@@ -154,7 +174,7 @@ struct WhatIfCandidates {
                 result.append(
                     WhatIfChange(
                         .clearFailures(name), "cleanup", name, "if the failures of \(name) were cleaned up",
-                        command: "crm resource cleanup \(name)", weight: far))
+                        command: "crm resource cleanup \(name)", weight: causes.contains(name) ? 0 : far))
             }
             if cluster.hasMigrationHistory(name) || resource.migrationSource != nil {
                 result.append(

@@ -12,12 +12,16 @@ enum SearchGoal: Sendable, Equatable {
 
 /// Finds the smallest CIB changes that would alter what happens to a resource. It applies each candidate change to a
 /// copy of the CIB and runs the scheduler on that copy.
+///
+/// If the cluster is too large for that many runs, it first checks more cheaply whether a change would assign the
+/// resource to another node, and runs the scheduler only for the changes that would.
 struct WhatIfSearch {
     struct Result {
         var alterations: [WhatIfResult] = []
         var combination: FoundCombination?
         var neededPreference: NeededPreference?
         var triedCount = 0
+        var isCutShort = false
     }
 
     /// The node, role and outcome that one scheduler run gives each resource being explained. Clone instance numbers
@@ -25,7 +29,7 @@ struct WhatIfSearch {
     struct Decision: Equatable {
         var parts: [Part]
 
-        struct Part: Equatable, Comparable {
+        struct Part: Hashable, Comparable {
             var resource: String
             var node: String
             var role: Role
@@ -43,54 +47,94 @@ struct WhatIfSearch {
     private let leaves: [Int]
     private let names: Set<String>
     private let goal: SearchGoal
-    private var budget: Int
+    private var simulator: WhatIfSimulator
     private let present: Decision
+    private let candidates: [WhatIfChange]
+    /// Whether a change is judged by the nodes that it assigns before the scheduler is run for it.
+    private var screens = false
+    private var presentNodes: [String: [String]]?
+    /// The number of candidates that have been dealt with.
+    private var position = 0
+    private var found: [(change: WhatIfChange, effect: ExplainedCluster)] = []
+    private var result = Result()
     /// The maximum number of changes to report.
     private static let shownLimit = 8
+    /// The runs that searches for scores usually take.
+    private static let runsForScores = 40
 
-    init(_ cluster: ExplainedCluster, _ leaves: [Int], goal: SearchGoal, limit: Int) {
+    init(_ cluster: ExplainedCluster, _ leaves: [Int], goal: SearchGoal, limit: Int, limitsWork: Bool) {
         self.cluster = cluster
         self.leaves = leaves
         self.goal = goal
-        budget = limit
+        simulator = WhatIfSimulator(cluster, runs: limit, limitsWork: limitsWork)
         let names = Set(leaves.map { cluster.ledger.resources[$0].configurationID })
         self.names = names
         present = Self.decision(cluster, names)
+        candidates = WhatIfCandidates(cluster, leaves).all()
     }
 
     consuming func run() -> Result {
-        var result = Result()
         if case .runs(let node) = goal, leaves.contains(where: { cluster.ledger.resources[$0].assigned == node }) {
             return result  // The resource is already assigned to that node.
         }
-        let candidates = WhatIfCandidates(cluster, leaves).all()
-        var found: [(WhatIfChange, ExplainedCluster)] = []
-        for candidate in candidates where found.count < Self.shownLimit {
-            guard let other = altered(by: [candidate]) else { break }
-            result.triedCount += 1
-            if meetsGoal(other) { found.append((candidate, other)) }
-        }
+        screens = !simulator.affords(runs: candidates.count + Self.runsForScores) && dependsOnNodesAlone
+        // One change and a score are of more use than several changes.
+        tryCandidates(untilFound: 1, leaving: simulator.workLeft / 3)
+        result.neededPreference = neededPreference()
+        tryCandidates(untilFound: Self.shownLimit, leaving: 0)
         for (alteration, other) in found {
+            let threshold = threshold(of: alteration)
             result.alterations.append(
                 WhatIfResult(
                     kind: alteration.kind, object: alteration.object, text: alteration.text,
-                    result: outcomeText(other), command: alteration.command, threshold: threshold(of: alteration)))
+                    result: outcomeText(other), command: alteration.command, threshold: threshold))
         }
-        if found.isEmpty { result.combination = combination(candidates) }
-        result.neededPreference = neededPreference()
+        if found.isEmpty, position == candidates.count { result.combination = combination(candidates) }
+        if simulator.hasRefused || position < candidates.count && found.count < Self.shownLimit {
+            result.isCutShort = true
+        }
         return result
+    }
+
+    /// - Parameter reserve: The work to leave for later.
+    private mutating func tryCandidates(untilFound count: Int, leaving reserve: Int) {
+        while position < candidates.count, found.count < count, simulator.workLeft > reserve {
+            let candidate = candidates[position]
+            guard let isPromising = screens ? assignsAsWanted([candidate]) : true else { return }
+            if isPromising {
+                guard let other = simulator.schedule(with: [candidate]) else { return }
+                result.triedCount += 1
+                if meetsGoal(other) { found.append((candidate, other)) }
+            } else if goal == .differs {
+                // It might still have made the resource restart or wait.
+                result.isCutShort = true
+            }
+            position += 1
+        }
     }
 
     // MARK: - Simulating changes
 
-    /// Runs the scheduler on a copy of the CIB with the changes applied. Returns `nil` if the limit on scheduler runs
-    /// has been reached.
-    private mutating func altered(by alterations: [WhatIfChange]) -> ExplainedCluster? {
-        guard budget > 0 else { return nil }
-        budget -= 1
-        var input = cluster.input
-        for alteration in alterations { alteration.apply(to: &input.cib) }
-        return ExplainedCluster(input)
+    /// Whether the question is where the resources run, rather than why they are blocked, restarted or promoted.
+    private var dependsOnNodesAlone: Bool {
+        goal != .differs
+            || leaves.allSatisfy { leaf in
+                let resources = cluster.ledger.resources
+                return !cluster.selfAndAncestors(leaf).contains { resources[$0].state.contains(.promotable) }
+                    && (resources[leaf].assigned == nil
+                        || [.stays, .starts, .moves, .migrates].contains(Reasoning(cluster, leaf).outcome))
+            }
+    }
+
+    /// Returns whether the changes would assign the resources to nodes that meet the goal, or `nil` if a limit has been
+    /// reached.
+    private mutating func assignsAsWanted(_ changes: [WhatIfChange]) -> Bool? {
+        let changesOnlyOrder = changes.allSatisfy { cluster.configuration[$0.object]?.constraint.name == "rsc_order" }
+        if changesOnlyOrder { return false }
+        guard let nodes = simulator.nodes(of: names, with: changes) else { return nil }
+        if case .runs(let node) = goal { return nodes.values.joined().contains(cluster.nodeName(node)) }
+        if presentNodes == nil { presentNodes = simulator.nodes(of: names, with: []) }
+        return presentNodes.map { $0 != nodes }
     }
 
     private func meetsGoal(_ other: ExplainedCluster) -> Bool {
@@ -137,13 +181,14 @@ struct WhatIfSearch {
     /// Describes what happens to the resources whose decision differs in `other`.
     private func outcomeText(_ other: ExplainedCluster) -> String {
         var texts: [String] = []
-        var before = present.parts
+        var before = Dictionary(present.parts.map { ($0, 1) }, uniquingKeysWith: +)
         for (index, resource) in other.ledger.resources.enumerated()
         where resource.kind == .primitive && names.contains(resource.configurationID) {
             let reasoning = Reasoning(other, index)
             let outcome = reasoning.outcome
-            if let same = before.firstIndex(of: Self.part(reasoning, outcome)) {
-                before.remove(at: same)
+            let part = Self.part(reasoning, outcome)
+            if let count = before[part], count > 0 {
+                before[part] = count - 1
                 continue
             }
             if outcome == .staysStopped, resource.parent != nil, resource.state.isDisjoint(with: .unique) { continue }
@@ -172,8 +217,9 @@ struct WhatIfSearch {
             let middle = other + (same - other) / 2
             var attempt = alteration
             attempt.edits = [.setScore(id, Score(middle))]
-            guard let altered = altered(by: [attempt]) else { return nil }
-            if meetsGoal(altered) { other = middle } else { same = middle }
+            let isEnough = screens ? assignsAsWanted([attempt]) : simulator.schedule(with: [attempt]).map(meetsGoal)
+            guard let isEnough else { return nil }
+            if isEnough { other = middle } else { same = middle }
         }
         return other == 0 ? nil : Score(other)
     }
@@ -189,9 +235,11 @@ struct WhatIfSearch {
         for primary in primaries(of: leaf) where !subjects.contains(primary) { subjects.append(primary) }
         for subject in subjects.prefix(4) {
             let id = cluster.ledger.resources[subject].configurationID
-            guard let works = suffices(.infinity, for: id, on: name) else { return nil }
-            if works, let score = smallest(for: id, on: name) {
-                return NeededPreference(resource: id, node: name, score: score)
+            var works = suffices(.infinity, for: id, on: name, byNodesAlone: screens)
+            if works == true, screens { works = suffices(.infinity, for: id, on: name, byNodesAlone: false) }
+            guard let works else { return nil }
+            if works {
+                return smallest(for: id, on: name).map { NeededPreference(resource: id, node: name, score: $0) }
             }
         }
         // Report an impossible node only if the user asked about it.
@@ -228,24 +276,23 @@ struct WhatIfSearch {
     }
 
     /// Simulates a location constraint that gives resource `id` the score `score` on `node`. Returns whether any of the
-    /// resources being explained then runs there, or `nil` if the limit on scheduler runs has been reached.
-    private mutating func suffices(_ score: Score, for id: String, on node: String) -> Bool? {
-        altered(by: [WhatIfChange(.prefer(id, node, score), "prefer", id, "", weight: 0)]).map { other in
-            Self.decision(other, names).parts.contains { $0.node == node }
-        }
+    /// resources being explained then runs there, or `nil` if a limit has been reached.
+    private mutating func suffices(_ score: Score, for id: String, on node: String, byNodesAlone: Bool) -> Bool? {
+        let changes = [WhatIfChange(.prefer(id, node, score), "prefer", id, "", weight: 0)]
+        if byNodesAlone { return simulator.nodes(of: names, with: changes)?.values.joined().contains(node) }
+        return simulator.schedule(with: changes).map { Self.decision($0, names).parts.contains { $0.node == node } }
     }
 
     /// Returns the lowest location score for resource `id` on `node` that moves the resources being explained there, or
-    /// `nil` if the limit on scheduler runs is reached first.
+    /// `nil` if a limit is reached first.
     private mutating func smallest(for id: String, on node: String) -> Score? {
         var fails: Int32 = 0
         var works: Int32 = 1_000_000
-        // Most configured scores are small, so start the binary search low.
-        var middle: Int32 = 10_000
         while works - fails > 1 {
-            guard let suffices = suffices(Score(middle), for: id, on: node) else { return nil }
+            // Most configured scores are small, so the search begins with the powers of ten.
+            let middle = min(max(1, fails * 10), fails + (works - fails) / 2)
+            guard let suffices = suffices(Score(middle), for: id, on: node, byNodesAlone: screens) else { return nil }
             if suffices { works = middle } else { fails = middle }
-            middle = fails + (works - fails) / 2
         }
         return Score(works)
     }
@@ -273,11 +320,13 @@ struct WhatIfSearch {
     /// found. It applies all promising candidates at once, and then removes each one that turns out to be unnecessary.
     private mutating func combination(_ candidates: [WhatIfChange]) -> FoundCombination? {
         var chosen = candidates.count <= 40 ? candidates : candidates.filter { $0.isRecorded || $0.weight <= 1 }
-        guard chosen.count > 1, chosen.count <= 60, let all = altered(by: chosen), meetsGoal(all) else { return nil }
+        guard chosen.count > 1, chosen.count <= 60, let all = simulator.schedule(with: chosen), meetsGoal(all) else {
+            return nil
+        }
         var last = all
         for candidate in chosen.reversed() {
             let rest = chosen.filter { $0.text != candidate.text }
-            guard rest.count < chosen.count, !rest.isEmpty, let other = altered(by: rest) else { continue }
+            guard rest.count < chosen.count, !rest.isEmpty, let other = simulator.schedule(with: rest) else { continue }
             if meetsGoal(other) {
                 chosen = rest
                 last = other

@@ -29,6 +29,7 @@ package let explainCommand = Command(
     ] + schedulerInputOptions + [
         CommandOption("output-as", value: "FORMAT", choices: ["text", "json"], "Output format: text or json"),
         CommandOption("no-search", "Do not look for changes that would alter the placement"),
+        CommandOption("full-search", "Look for such changes for longer in a large cluster"),
     ],
     words: [.resource], run: showExplanation)
 
@@ -61,6 +62,7 @@ private func showExplanation(_ session: Session, _ arguments: Arguments) throws 
     var request = ExplanationRequest(
         name, on: arguments.value("on"), whyNotNode: arguments.value("why-not"),
         searchLimit: arguments.has("no-search") ? 0 : 300)
+    request.limitsWork = !arguments.has("full-search")
     request.mentionsQuorum = !isQuorumExplained
     var explanation: Explanation
     do { explanation = try explain(request, input) } catch {

@@ -139,6 +139,7 @@ function explained(explanation) {
         [make(node.chosen ? "strong" : "span", {}, node.node), [node.verdict, reasons(node)], String(node.score ?? "–").replace("INFINITY", "∞")])),
     ]),
     titledList("How to change this", alterations.map((found) => [found.text, ": ", found.result, found.command && [" ", make("code", {}, found.command)]])),
+    explanation?.["search-cut-short"] && make("p", {}, "The search for changes was cut short, so there may be more."),
   ];
 }
 
