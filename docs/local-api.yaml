@@ -76,9 +76,11 @@ paths:
   /v1/fencing/configuration:
     get:
       summary: Get the CIB, with registered fence devices and levels merged into its configuration
+      parameters:
+        - { name: only, in: query, description: Return only the fence devices, schema: { enum: [devices] } }
       responses:
         "200":
-          description: An `elements` element that contains the `cib` element
+          description: An `elements` element that contains the `cib` element, or the devices' `primitive` elements
           content:
             application/xml: {}
         default: { $ref: "#/components/responses/Error" }

@@ -29,7 +29,7 @@ package enum Permission: Equatable {
         self =
             switch request {
             case .status, .network, .attributes, .fencingHistory, .queryCIB, .awaitCIB, .fencingConfiguration,
-                .checkSize:
+                .fenceDevices, .checkSize:
                 .cib(.read)
             case .changeCIB, .cleanup, .refresh: .cib(.write)
             case .setAttribute(let change): change.part == .refresh ? .cib(.write) : .attribute(change.name)

@@ -58,7 +58,10 @@ extension SimulatedCluster {
         }
         if response.reveals(HostileUsers.password) { return "the response reveals the hidden password" }
         let root = ClientIdentity(user: "root")
-        for view in [ClientRequest.queryCIB(xpath: nil), .status, .attributes, .fencingHistory, .fencingConfiguration]
+        for view in [
+            ClientRequest.queryCIB(xpath: nil), .status, .attributes, .fencingHistory, .fencingConfiguration,
+            .fenceDevices,
+        ]
         where ask(view, by: root, &core) != ask(view, by: root, &untouched) {
             return "the response that root gets to \(view) has changed"
         }

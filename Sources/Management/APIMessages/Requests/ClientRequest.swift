@@ -42,6 +42,8 @@ package enum ClientRequest: Sendable, Equatable {
     /// Asks for the whole CIB, extended with the fence devices and fencing levels that were added with
     /// `registerFencing`. The answer is `.elements`.
     case fencingConfiguration
+    /// Like `fencingConfiguration`, but only the `primitive` elements of the fence devices, with their templates applied.
+    case fenceDevices
     /// Registers a fence device (`primitive`) or a fencing level (`fencing-level`) on all members, without adding it to
     /// the CIB. To unregister one, send it without its `type` or `devices` attribute. Only root and `hacluster` may do
     /// this.

@@ -23,6 +23,7 @@ package struct EncodedRequest: Sendable, Equatable {
         case .followEvents: self.init(["events"])
         case .fencingHistory: self.init(["fencing"])
         case .fencingConfiguration: self.init(["fencing", "configuration"])
+        case .fenceDevices: self.init(["fencing", "configuration"], ["only": "devices"])
         case .attributes: self.init(["attributes"])
         case .queryCIB(let xpath): self.init(["cib"], ["xpath": xpath])
         case .changeCIB(let operations, let version):

@@ -62,7 +62,8 @@ extension Route {
         case (2, "fencing") where place.last == "forget":
             candidates = ["POST": { () throws(RouteFailure) in .request(.forgetFencing(node: target.query["node"])) }]
         case (2, "fencing") where place.last == "configuration":
-            candidates = ["GET": { () throws(RouteFailure) in .request(.fencingConfiguration) }]
+            let request: ClientRequest = target.query["only"] == "devices" ? .fenceDevices : .fencingConfiguration
+            candidates = ["GET": { () throws(RouteFailure) in .request(request) }]
         case (2, "fencing") where place.last == "register":
             candidates = ["POST": { () throws(RouteFailure) in .request(try CIBChangeBody.readRegistration(body)) }]
         case (1, "events"): candidates = ["GET": { () throws(RouteFailure) in .events }]

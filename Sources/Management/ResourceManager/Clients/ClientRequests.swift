@@ -133,10 +133,12 @@ struct ClientRequests: Sendable {
         case .changeFiles(let change):
             try cluster.requireMembership()
             return [.changeFiles(change, id)]
-        case .fencingConfiguration:
+        case .fencingConfiguration, .fenceDevices:
             var root = try access.policy.visibleCIB()
             if !access.isRestricted { root.withChild("configuration") { $0 = fencing.registered.added(to: $0) } }
-            return [.respond(id, .elements([root]))]
+            guard request == .fenceDevices else { return [.respond(id, .elements([root]))] }
+            let reader = ConfigurationReader(root.child("configuration") ?? root)
+            return [.respond(id, .elements(reader.primitives { $0["class"] == "stonith" }.map(\.element)))]
         case .registerFencing(let element):
             try cluster.requireMembership()
             guard RegisteredFencing.accepts(element) else {

@@ -75,7 +75,7 @@ package enum RequestLimits {
         case .fence(let node, _, _, _, _), .confirmFenced(let node): names = [node]
         case .forgetFencing(let node): names = [node]
         case .status, .network, .followEvents, .checkSize, .fencingHistory, .queryCIB, .fencingConfiguration, .awaitCIB,
-            .changeCIB,
+            .changeCIB, .fenceDevices,
             .attributes, .shareSecrets, .changeFiles, .shutDown, .shutDownLast:
             return
         }

@@ -88,6 +88,11 @@ private func queryCIB(_ session: Session, _ arguments: Arguments) throws {
         for element in elements { session.console.write(element.formatted()) }
         return
     }
+    if let section = arguments.value("scope").flatMap(CIBSection.init(rawValue:)), try session.connection().isLive,
+        let found = try session.connection().query(xpath: (["/cib"] + section.path).joined(separator: "/")).first
+    {
+        return session.console.write(found.formatted())
+    }
     var element = try session.connection().root()
     if let name = arguments.value("scope"), let section = CIBSection(rawValue: name) {
         for part in section.path {

@@ -33,8 +33,9 @@ func configurationGraph(_ configuration: XMLElement) -> String {
     for node in nodes { lines.append("\t\(dotName(node)) [style=bold, color=forestgreen];") }
     let resources = configuration.child("resources")?.children.filter(isResource) ?? []
     for resource in resources { lines += resourceLines(resource, "", "\t") }
+    let table = ResourceTable(configuration)
     for constraint in configuration.child("constraints")?.children ?? [] {
-        lines += constraintLines(constraint, resources).map { "\t" + $0 }
+        lines += constraintLines(constraint, table).map { "\t" + $0 }
     }
     return lines.joined(separator: "\n") + "\n}\n"
 }
@@ -63,10 +64,10 @@ private func resourceLines(_ resource: XMLElement, _ kind: String, _ indent: Str
     }
 }
 
-private func constraintLines(_ constraint: XMLElement, _ resources: [XMLElement]) -> [String] {
+private func constraintLines(_ constraint: XMLElement, _ resources: ResourceTable) -> [String] {
     /// Returns the first and last primitive of a resource, because arrows must attach to boxes.
     func ends(_ id: String?) -> (first: String, last: String)? {
-        guard let id, let found = resources.lazy.compactMap({ $0.firstDescendant(id: id) }).first else { return nil }
+        guard let found = resources[id] else { return nil }
         var boxes: [String] = []
         found.forEachDescendant { if $0.name == "primitive", let id = $0.id { boxes.append(id) } }
         return boxes.first.map { ($0, boxes[boxes.count - 1]) }

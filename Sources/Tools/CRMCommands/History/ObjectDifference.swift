@@ -10,9 +10,14 @@ package struct ObjectDifference: Equatable {
     package private(set) var added: [String] = []
 
     package init(from old: CIBDocument, to new: CIBDocument) {
-        let (before, after) = (Self.texts(old), Self.texts(new))
+        let (oldText, newText) = (ConfigurationText(of: old.configuration), ConfigurationText(of: new.configuration))
+        let (oldObjects, newObjects) = (orderedObjects(of: old.configuration), orderedObjects(of: new.configuration))
+        // Rendering costs far more than comparing, and most changes concern few objects.
+        let skipsEqual = oldText.hasSameContext(as: newText)
+        let before = Self.texts(of: oldObjects, except: skipsEqual ? newObjects : [], oldText)
+        let after = Self.texts(of: newObjects, except: skipsEqual ? oldObjects : [], newText)
         let known = Dictionary(before.map { ($0.name, $0.parts) }) { first, _ in first }
-        let names = Set(after.map(\.name))
+        let names = Set(newObjects.map(Self.name))
         removed = before.filter { !names.contains($0.name) }.map { $0.parts.joined(separator: " ") }
         for (name, parts) in after {
             guard let former = known[name] else {
@@ -33,16 +38,21 @@ package struct ObjectDifference: Equatable {
         }
     }
 
-    /// Renders each configuration object in crmsh syntax.
+    /// Renders configuration objects in crmsh syntax, except those that are also among `others`.
     ///
     /// - Returns: For each object, a name such as `primitive web`, and its text split into clauses such as `primitive
     ///   web apache`, `params …` and `op monitor …`.
-    private static func texts(_ document: CIBDocument) -> [(name: String, parts: [String])] {
-        let text = ConfigurationText(of: document.configuration)
-        return orderedObjects(of: document.configuration).map { object in
-            let parts = text.render(object).split(separator: text.separator).map(String.init)
-            return (object.keyword + " " + (object.element["uname"] ?? object.id), parts)
+    private static func texts(
+        of objects: [ConfigurationObject], except others: [ConfigurationObject], _ text: ConfigurationText
+    ) -> [(name: String, parts: [String])] {
+        let known = Dictionary(grouping: others, by: name)
+        return objects.filter { known[name($0)] != [$0] }.map { object in
+            (name(object), text.render(object).split(separator: text.separator).map(String.init))
         }
+    }
+
+    private static func name(_ object: ConfigurationObject) -> String {
+        object.keyword + " " + (object.element["uname"] ?? object.id)
     }
 
     /// Compares two versions of the object `name`, each given as a list of crmsh clauses.

@@ -60,6 +60,11 @@ package struct ConfigurationText {
         nodeNames = configuration.child("nodes")?.children("node").compactMap { $0["uname"] } ?? []
     }
 
+    /// Whether both render every object in the same way, given the same style.
+    package func hasSameContext(as other: ConfigurationText) -> Bool {
+        referenced == other.referenced && nodeNames == other.nodeNames
+    }
+
     /// Renders one object, without a final newline.
     ///
     /// - Parameter width: The width of the terminal, if long statements are to be wrapped.

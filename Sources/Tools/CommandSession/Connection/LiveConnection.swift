@@ -94,7 +94,7 @@ package final class LiveConnection: ClusterConnection {
     }
 
     package func fenceDevices() throws(CommandFailure) -> [XMLElement] {
-        let found = try elements(in: asking { () throws(RequestFailure) in try client.xml(.fencingConfiguration) })
+        let found = try elements(in: asking { () throws(RequestFailure) in try client.xml(.fenceDevices) })
         var devices: [XMLElement] = []
         for element in found {
             element.forEachDescendant { if $0.name == "primitive", $0["class"] == "stonith" { devices.append($0) } }

@@ -30,7 +30,7 @@ private let fileChanges: [ClusterFileChange] = [
 ]
 
 private let requests: [ClientRequest] = [
-    .status, .network, .fencingHistory, .fencingConfiguration, .attributes, .queryCIB(xpath: nil),
+    .status, .network, .fencingHistory, .fencingConfiguration, .fenceDevices, .attributes, .queryCIB(xpath: nil),
     .queryCIB(xpath: "//a[@b='c&d']"),
     .registerFencing(element), .changeCIB(operations, expectedVersion: CIBVersion("0.5.3")),
     .cleanup(resource: nil, node: nil), .refresh(resource: "web/1", node: "a b"),

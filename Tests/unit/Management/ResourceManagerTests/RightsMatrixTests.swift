@@ -81,7 +81,8 @@ import XMLTree
                 [
                     .status, .network, .followEvents, .checkSize(bytes: 1), .fencingHistory, .queryCIB(xpath: nil),
                     .queryCIB(xpath: "//*[contains(@exit-reason, 'marker')]"), .fencingConfiguration,
-                    .awaitCIB(after: .initial), .attributes, .runTask(NodeTask(.log, ["web"]), node: "n2"),
+                    .fenceDevices, .awaitCIB(after: .initial), .attributes,
+                    .runTask(NodeTask(.log, ["web"]), node: "n2"),
                 ], Self.readers
             ),
             (kinds.sorted().map { .runTask(NodeTask(.init(rawValue: $0), ["db"]), node: "n2") }, []),
