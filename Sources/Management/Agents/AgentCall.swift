@@ -58,7 +58,7 @@ package struct AgentCall: Sendable, Equatable {
     /// Returns the program to run, with its environment and input, or `nil` for a systemd unit or an invalid agent name.
     /// The class `service` stands for its init script.
     ///
-    /// Whoever runs it must first fill in the secrets, with `AgentInvocation.reveal`.
+    /// The secrets must be filled in before it runs, with `AgentInvocation.reveal`.
     package func invocation(on host: AgentHost) -> AgentInvocation? {
         var invocation = AgentInvocation(executables: host.executables(of: agent), timeout: timeout)
         switch agent.standard {

@@ -50,7 +50,7 @@ struct WhatIfSearch {
     private var simulator: WhatIfSimulator
     private let present: Decision
     private let candidates: [WhatIfChange]
-    /// Whether a change is judged by the nodes that it assigns before the scheduler is run for it.
+    /// Whether the nodes that a change assigns are checked before the scheduler is run for it.
     private var screens = false
     private var presentNodes: [String: [String]]?
     /// The number of candidates that have been dealt with.

@@ -101,6 +101,7 @@ extension SchedulerContext {
             }
             return
         }
+        if placement.colocations.asDependent[group].isEmpty { return }
         // If an earlier member is unmanaged, it cannot bring this member along, so the group's mandatory colocations
         // apply to this member directly.
         for member in children(of: group) {

@@ -139,8 +139,13 @@ package final class InstalledAgents: AgentSource {
     }
 
     private func runForMetadata(_ agent: AgentReference, at path: String) -> String? {
-        guard let invocation = AgentCall(metadataOf: agent, timeout: .seconds(10)).invocation(on: host) else {
+        guard var invocation = AgentCall(metadataOf: agent, timeout: .seconds(10)).invocation(on: host) else {
             return nil
+        }
+        if agent.standard == .stonith {
+            // Some hand-written fence agents print their metadata only when asked in this way.
+            invocation.arguments = ["-o", "metadata"] + (agent.fenceProgram?.plugin.map { ["--plugin=" + $0] } ?? [])
+            invocation.standardInput = []
         }
         do throws(SystemCallFailure) {
             return String(decoding: try capture(invocation, at: path, includingErrors: false).text, as: UTF8.self)

@@ -43,7 +43,7 @@ import XMLTree
             let script = """
                 #!/bin/sh
                 input=$(cat)
-                case "$1$input" in *meta*data) exit 1 ;; esac
+                case "$*$input" in *meta*data) exit 1 ;; esac
                 { env; echo "$input"; } >\(directory)/given
 
                 """
