@@ -45,7 +45,7 @@ package let statusCommand = Command(
     view.showsInactive = !arguments.has("active")
     view.sections = format.defaultStatusSections.union(.fencingFailed)
     try view.apply(arguments, usual: format.defaultStatusSections, everything: format.allSections)
-    let request = StatusRequest(view: view, format: format, commandLine: ["crm_mon", "--output-as=\(format)"])
+    let request = StatusRequest(view: view, format: format, commandLine: ["crm_mon", "--output-as=" + format.rawValue])
     guard arguments.has("watch") else { return session.console.write(try request.answer(session)) }
     try watchStatus(session, request)
 }
