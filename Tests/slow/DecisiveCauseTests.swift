@@ -16,7 +16,14 @@ import XMLTree
         let original = decided(cluster.input)
         let variants = cluster.constraints.map { (removed: $0, output: decided(without($0, cluster.input))) }
         for resource in cluster.resources {
-            let alterations = try explain(ExplanationRequest(resource), cluster.input).alterations
+            var request = ExplanationRequest(resource)
+            var explanation = try explain(request, cluster.input)
+            // A search that does not say that it was cut short must be complete.
+            if explanation.isCutShort {
+                request.limitsWork = false
+                explanation = try explain(request, cluster.input)
+            }
+            let alterations = explanation.alterations
             let decisive = Set(
                 variants.filter { decision(resource, $0.output) != decision(resource, original) }.map(\.removed))
             let removals = alterations.filter { $0.kind == "remove-constraint" }.map(\.object)

@@ -5,8 +5,10 @@ import XMLTree
 ///
 /// Work is counted by the size of what the scheduler handles, not by a clock, so an answer is the same on every host.
 struct WhatIfSimulator {
-    /// About six scheduler runs with 500 resources on two nodes.
-    private static let usualWork = 34_000
+    /// The work of a whole command: about ten scheduler runs with 500 resources on two nodes.
+    private static let usualWork = 50_000
+    /// How many runs' worth of that is spent before the search, on reading the CIB and explaining the present decision.
+    private static let runsBeforeSearch = 3
     /// How many placements cost as much as one scheduler run.
     private static let placementsPerRun = 5
 
@@ -23,7 +25,7 @@ struct WhatIfSimulator {
         input = cluster.input
         runCost = Self.cost(of: cluster)
         runsLeft = runs
-        workLeft = limitsWork ? max(Self.usualWork, runCost * 5 / 2) : .max
+        workLeft = limitsWork ? max(Self.usualWork - Self.runsBeforeSearch * runCost, runCost * 5 / 2) : .max
     }
 
     private static func cost(of run: ExplainedCluster) -> Int {
