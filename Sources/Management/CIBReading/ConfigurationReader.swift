@@ -43,13 +43,14 @@ package struct ConfigurationReader: Sendable {
     /// - Parameters:
     ///   - cib: The `cib` element, for transient node attributes and the DC. Its own configuration is not read.
     ///   - clock: The time for rules. Without one, every condition on the date is false.
+    ///   - isExpanded: Whether every `id-ref` has been replaced already, which saves the search for them.
     package init(
-        _ configuration: XMLElement, in cib: XMLElement? = nil, clock: CivilClock? = nil
+        _ configuration: XMLElement, in cib: XMLElement? = nil, clock: CivilClock? = nil, isExpanded: Bool = false
     ) {
         self.configuration = configuration
         self.clock = clock
         (status, controller) = (cib?.child("status"), cib?["dc-uuid"])
-        references = References(configuration)
+        references = References(isExpanded ? XMLElement("configuration") : configuration)
     }
 
     package var evaluator: RuleEvaluator { RuleEvaluator(clock: clock, references: references) }

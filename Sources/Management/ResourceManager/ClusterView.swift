@@ -57,7 +57,9 @@ struct ClusterView {
     }
 
     /// Reads the configuration as it is in effect now.
-    var reader: ConfigurationReader { reader(of: configuration.plain.configuration) }
+    var reader: ConfigurationReader {
+        ConfigurationReader(configuration.plain.configuration, in: document.root, clock: clock, isExpanded: true)
+    }
 
     func reader(of configuration: XMLElement) -> ConfigurationReader {
         ConfigurationReader(configuration, in: document.root, clock: clock)

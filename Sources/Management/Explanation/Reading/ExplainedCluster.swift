@@ -11,6 +11,8 @@ struct ExplainedCluster {
     let ledger: Ledger
     let configuration: ConstraintIndex
     let history: FailureHistory
+    /// The nodes that the transition fences or unfences.
+    let fencedNodes: [Int]
     /// The score contributions of each resource, in the order they were applied.
     private let contributions: [[Ledger.Contribution]]
     /// Each resource's actions, as indices into `ledger.actions`.
@@ -24,6 +26,7 @@ struct ExplainedCluster {
         self.input = input
         self.output = output
         self.ledger = ledger
+        fencedNodes = ledger.actions.filter { $0.task == "stonith" && $0.isRequired }.compactMap(\.node)
         configuration = ConstraintIndex(input.cib)
         history = FailureHistory(input.cib)
         var contributions = [[Ledger.Contribution]](repeating: [], count: ledger.resources.count)

@@ -290,10 +290,11 @@ extension ExplainedCluster {
                 + "\(shortage.left) free"
         }
         let names = Set(shortages.map(\.name))
-        let takers = ledger.resources.indices.filter { other in
+        let users = ledger.resources.indices.lazy.filter { other in
             other != resource && ledger.resources[other].assigned == node
                 && ledger.resources[other].utilization.contains { names.contains($0.key) && $0.value > 0 }
-        }.map { name($0) }
+        }
+        let takers = users.prefix(4).map { name($0) } as [String]
         let taken =
             takers.isEmpty
             ? "" : "; used by " + takers.prefix(3).joined(separator: ", ") + (takers.count > 3 ? " …" : "")

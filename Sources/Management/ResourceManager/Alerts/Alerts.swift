@@ -40,7 +40,7 @@ struct Alerts: Sendable {
     }
 
     mutating func notify(of event: AlertEvent, in cluster: ClusterView) -> [ComponentEffect] {
-        let environment = AgentEnvironment(settings: cluster.settings.executor)
+        let environment = AgentEnvironment(on: cluster.settings.executor.host)
         var effects: [ComponentEffect] = []
         for subscription in subscriptions where subscription.selection.includes(event) {
             count += 1

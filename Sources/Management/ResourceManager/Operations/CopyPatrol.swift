@@ -123,7 +123,12 @@ struct CopyPatrol: Sendable {
         }
         abandoned.formIntersection(entries.keys)
         let places = SecondCopyResponse.places(in: cluster)
-        let local = executor.resourcesThatMayRun.compactMap { primitives[baseName($0)] }
+        func parametersHere(_ primitive: ConfiguredPrimitive) -> [XMLElement.Attribute] {
+            reader.parameters(of: primitive, on: reader.usesRules(primitive) ? cluster.settings.nodeName : nil)
+        }
+        lazy var local = executor.resourcesThatMayRun.compactMap { primitives[baseName($0)] }.map {
+            (type: $0.element["type"], parameters: parametersHere($0))
+        }
         let due = entries.filter { $1.due <= now }.sorted {
             ($0.value.isSeen ? 0 : 1, $0.value.due, $0.key) < ($1.value.isSeen ? 0 : 1, $1.value.due, $1.key)
         }
@@ -136,9 +141,8 @@ struct CopyPatrol: Sendable {
                 let places = places[id], places.allSatisfy({ $0.isOnline && !$0.hasFailed }),
                 let response = SecondCopyResponse(to: primitive, at: places, isProbed: false, in: cluster)
             else { continue }
-            let parameters = reader.parameters(of: primitive, on: cluster.settings.nodeName)
-            guard !local.contains(where: { Self.isSameService($0, entry.origin.agent, parameters, in: cluster) })
-            else { continue }
+            let parameters = parametersHere(primitive)
+            guard !local.contains(where: { Self.isSameService($0, entry.origin.agent, parameters) }) else { continue }
             let request =
                 entry.isSeen
                 ? respond(entry.resistsStop ? .report : response, to: id, parameters, at: now)
@@ -168,12 +172,12 @@ struct CopyPatrol: Sendable {
     /// Returns whether an agent would take another resource that runs on this node for a copy. Without parameters, an
     /// OCF agent goes by the resource's name.
     private static func isSameService(
-        _ other: ConfiguredPrimitive, _ agent: AgentReference, _ parameters: [XMLElement.Attribute],
-        in cluster: ClusterView
+        _ other: (type: String?, parameters: [XMLElement.Attribute]), _ agent: AgentReference,
+        _ parameters: [XMLElement.Attribute]
     ) -> Bool {
-        guard other.element["type"] == agent.type else { return false }
+        guard other.type == agent.type else { return false }
         guard agent.standard == .ocf else { return true }
-        let others = cluster.reader.parameters(of: other, on: cluster.settings.nodeName)
+        let others = other.parameters
         return !parameters.isEmpty && others.count == parameters.count && others.allSatisfy(parameters.contains)
     }
 

@@ -351,15 +351,14 @@ struct FailureSimulation {
     }
 
     private func explain(_ survival: inout FailoverPrediction, _ part: Part) {
-        let (subjects, remaining, catalog) = (explainAll(part.input), part.places, present.catalog)
+        let (remaining, catalog) = (part.places, present.catalog)
+        lazy var reasons = StopReasons(part.input, present.status)
         let pinned = catalog.applications.filter { $0.home.map(part.nodes.contains) == false }
         for end in survival.ends.indices {
             for index in survival.ends[end].services.indices where survival.ends[end].services[index].after.isEmpty {
                 let name = survival.ends[end].services[index].name
-                let subject = subjects.first { $0.name == name || $0.name.hasPrefix(name + ":") }
-                let top = present.status.resources.first { !$0.find(name).isEmpty }
                 let lack = unready.first {
-                    survival.ends[end].nodes.contains($0.node) && top?.find($0.resource).isEmpty == false
+                    survival.ends[end].nodes.contains($0.node) && reasons.shareTopLevel(name, $0.resource)
                 }
                 // The first instance may be one that has no node left, which is not why the others stay unpromoted.
                 let standbys = survival.ends[end].services[index].isPromoted ? remaining[name]?.all.sorted() : nil
@@ -371,7 +370,7 @@ struct FailureSimulation {
                     } ?? lack.map {
                         "\($0.node) is not ready to run \($0.resource), because \($0.reason)."
                     }
-                    ?? unpromoted ?? subject?.brief.first
+                    ?? unpromoted ?? reasons.first(for: name)
             }
         }
     }

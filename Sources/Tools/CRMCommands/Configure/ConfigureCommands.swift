@@ -295,9 +295,11 @@ private func deleteObjects(_ session: Session, _ arguments: Arguments) throws {
     guard !arguments.words.isEmpty else { throw CommandFailure.usage("configure delete: no objects specified") }
     // Deleting a template also deletes the resources that use it.
     let draft = try session.editor.draft()
-    let users = draft.resourceIDs.filter { draft.resource($0)?["template"].map(arguments.words.contains) == true }
+    let resources = ResourceTable(draft.configuration)
+    let named = Set(arguments.words)
+    let users = draft.resourceIDs.filter { resources[$0]?["template"].map(named.contains) == true }
     // The members of a deleted group keep running.
-    let ending = (arguments.words + users).filter { draft.resource($0)?.name != "group" }
+    let ending = (arguments.words + users).filter { resources[$0]?.name != "group" }
     try requireStopped(ending, for: "deleted", session)
     if session.actsAsCrmsh, session.options.forces {
         // crmsh returns only when the resources have stopped.

@@ -1,6 +1,7 @@
 internal import APIClient
 internal import APIMessages
 internal import Agents
+internal import Basics
 internal import CIB
 package import CIBReading
 internal import Linux
@@ -30,8 +31,10 @@ struct NodeView {
         }
         self.name = name
         version = ["admin_epoch", "epoch", "num_updates"].map { root[$0] ?? "" }.joined(separator: ".")
-        committed = ConfigurationReader(root.child("configuration") ?? XMLElement("configuration"), in: root)
-        reader = proposal.map { ConfigurationReader($0, in: root) } ?? committed
+        let clock = CivilClock(local: .now())
+        committed = ConfigurationReader(
+            root.child("configuration") ?? XMLElement("configuration"), in: root, clock: clock)
+        reader = proposal.map { ConfigurationReader($0, in: root, clock: clock) } ?? committed
         let state = RecordedNode.all(inCIB: root).first { $0.name == name }
         active = Set(state?.activeResources.map { baseName($0.id) } ?? [])
         instances = Dictionary(grouping: state?.resources.ids ?? []) { baseName($0) }

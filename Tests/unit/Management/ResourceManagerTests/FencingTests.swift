@@ -376,6 +376,8 @@ import XMLTree
         }
         #expect(try register("<primitive/>")?.isRefusal == true)
         #expect(try register(fenceDevice) == .done)
+        let listing = cluster.request(1, .fenceDevices)
+        #expect(cluster.response(1, listing) == .elements([try XMLElement(parsing: fenceDevice)]))
         // Who joins learns of it.
         cluster.start(2)
         cluster.run(.seconds(2))
