@@ -17,11 +17,13 @@ extension Planner {
         // The restarts caused by a resource are the same for all its probes.
         var restarted: [(after: ActionIndex, restartStops: [ActionIndex])] = []
         for probe in plan.find(index, ActionKey(.monitor)) where plan.actions[probe].task == .monitor {
+            let precedesStops = !followsStopsForUnfencing(probe)
             var nextEdge = plan.firstEdge(after: probe)
             while let edge = nextEdge {
                 nextEdge = plan.nextAfter(edge)
                 let after = plan.edges[edge].then
                 addStartOrdering(probe, edge, after)
+                guard precedesStops else { continue }
                 if !restarted.contains(where: { $0.after == after }) {
                     restarted.append((after, restartStops(because: index, after: after)))
                 }
@@ -135,9 +137,29 @@ extension Planner {
                 continue
             }
             for probe in probes {
-                for then in thens where isNeeded(probe, before: then) { plan.order(probe, then, relation) }
+                let precedesStops = !followsStopsForUnfencing(probe)
+                for then in thens where isNeeded(probe, before: then) {
+                    if precedesStops || ![.stop, .demote].contains(plan.actions[then].task) {
+                        plan.order(probe, then, relation)
+                    }
+                }
             }
         }
+    }
+
+    /// Returns whether a probe waits for the unfencing of its node, which in turn waits for the resources there to stop.
+    ///
+    /// - Deviation: Pacemaker makes stops wait for such a probe too, which can form a loop in which nothing runs.
+    private mutating func followsStopsForUnfencing(_ probe: ActionIndex) -> Bool {
+        guard state.options.needsUnfencing, !state.input.options.matchesPacemaker, let node = plan.actions[probe].node,
+            let probed = plan.actions[probe].resource,
+            !state.resources[probed].flags.isDisjoint(with: [.needsUnfencing, .fenceDevice])
+        else { return false }
+        let task = shared.task(named: RequiredAction.fencingName(of: state.nodes[node].name, "on"))
+        guard let unfencing = plan.singletons[task], !plan.actions[unfencing].flags.contains(.optional) else {
+            return false
+        }
+        return state.nodes[node].runningResources.contains { state.resources[$0].flags.contains(.needsUnfencing) }
     }
 
     private func isNeeded(_ probe: ActionIndex, before then: ActionIndex) -> Bool {

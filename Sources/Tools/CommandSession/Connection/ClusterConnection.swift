@@ -31,6 +31,9 @@ package protocol ClusterConnection: AnyObject {
     /// Returns the daemon's status, including the members and the actions in progress, or `nil` for a CIB file.
     func activity() throws(CommandFailure) -> NodeStatus?
 
+    /// Returns what the DC knows in addition to the CIB. Nothing is known for a file.
+    func facts() throws(CommandFailure) -> ControllerFacts
+
     /// Returns the link matrix. Empty for a file.
     func network() throws(CommandFailure) -> NetworkMap
 
@@ -58,8 +61,7 @@ package protocol ClusterConnection: AnyObject {
 }
 
 extension ClusterConnection {
-    /// Returns what the DC knows in addition to the CIB. Nothing is known for a file.
-    func facts() throws(CommandFailure) -> ControllerFacts { try activity()?.facts ?? ControllerFacts() }
+    package func facts() throws(CommandFailure) -> ControllerFacts { try activity()?.facts ?? ControllerFacts() }
 
     package func network() throws(CommandFailure) -> NetworkMap { NetworkMap() }
 

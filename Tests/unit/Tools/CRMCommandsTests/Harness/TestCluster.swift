@@ -72,6 +72,8 @@ final class TestCluster: ClusterConnection {
         return activities.count > 1 ? activities.removeFirst() : activities.first
     }
 
+    func facts() -> ControllerFacts { activities.first?.facts ?? ControllerFacts() }
+
     func perform(_ request: ClientRequest) throws(CommandFailure) {
         switch request {
         case .cleanup(let resource, let node): calls.append("cleanup \(resource ?? "all") on \(node ?? "all")")
