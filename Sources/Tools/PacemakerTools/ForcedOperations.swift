@@ -154,13 +154,25 @@ func forceOperation(on resource: XMLElement, id: String, _ session: Session, _ a
     }
     let document = try session.connection().document()
     var call = try agentCall(operation.action, of: element.id ?? id, in: document, session)
-    // Unlike the cluster, Pacemaker's crm_resource also passes the resource's own meta-attributes.
     let primitive = ConfigurationReader(document.configuration).primitives { $0.id == element.id }.first
+    if operation.action == "start", !arguments.has("force"), primitive?.isCloned == false {
+        try requireNoCopy(of: id, session)
+    }
+    // Unlike the cluster, Pacemaker's crm_resource also passes the resource's own meta-attributes.
     for (name, value) in (primitive?.meta ?? [:]).sorted(by: <) {
         let variable = "CRM_meta_" + name.replacing("-", with: "_")
         if call[variable] == nil { call[variable] = value }
     }
     try operation.run(call, of: id, session, arguments)
+}
+
+/// Throws if the cluster is running a resource on another node.
+private func requireNoCopy(of id: String, _ session: Session) throws {
+    let name = try session.nodes.localName()
+    guard let place = try session.cluster.status().places(of: id).first(where: { $0.node != name }) else { return }
+    throw CommandFailure(
+        .unsafe, "It is not safe to start \(id) here: the cluster is running it on \(place.node)",
+        advice: "Stop it there first. To run it twice anyway, use --force.")
 }
 
 /// Throws if the cluster is running a clone instance on this node, because the forced operation would interfere with

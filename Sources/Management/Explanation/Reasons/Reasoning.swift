@@ -126,8 +126,11 @@ struct Reasoning {
         let role =
             resource.nextRole == .promoted ? " (promoted)" : resource.nextRole == .unpromoted ? " (unpromoted)" : ""
         switch outcome {
+        case .stays where resource.state.contains(.startPending): return "is starting on \(places)"
         case .stays: return "is running on \(places)\(role) and will stay there"
         case .staysStopped: return "is stopped and will not be started"
+        case .unmanaged where current != nil && resource.state.contains(.failed):
+            return "has failed on \(places) and will not be recovered"
         case .unmanaged:
             return current == nil
                 ? "is stopped and unmanaged" : "is running on \(places) and is unmanaged"

@@ -1,4 +1,5 @@
 internal import APIMessages
+internal import Agents
 internal import Applications
 internal import Basics
 package import CommandSession
@@ -80,7 +81,13 @@ private func showChanges(_ session: Session, _ input: SchedulerInput, isJSON: Bo
     let (nodes, changes) = (explainNodes(input), explainChanges(input))
     if isJSON { return session.console.print(JSON.array(nodes.map(\.json) + changes.map(\.json)).text) }
     if nodes.isEmpty, changes.isEmpty {
-        return session.console.print("No actions are pending: every resource is where it should be.")
+        let failed = readClusterStatus(input).failures.map(\.name.resource).uniqued
+        guard let first = failed.first else {
+            return session.console.print("No actions are pending: every resource is where it should be.")
+        }
+        return session.console.printLines(
+            "No actions are pending, but there are failed actions of \(list(failed, last: "and")). "
+                + "To see their effect, run: \(session.programName) explain \(first)")
     }
     for node in nodes { session.console.print(session.console.styled(node.node, .bold) + " " + node.sentence) }
     for change in changes {

@@ -63,6 +63,16 @@ import XMLTree
         #expect(!text.contains("None of the"))
     }
 
+    @Test func failedResourceThatIsBlockedIsNotSaidToRun() throws {
+        let web = """
+            <primitive id="web" class="ocf" provider="lockstep" type="Dummy"><operations>
+            <op id="m" name="monitor" interval="10s" on-fail="block"/></operations></primitive>
+            """
+        let input = try cluster(
+            resources: web, history: ["web": started("web") + operation("web_monitor_10000", "monitor", "10000", 7)])
+        #expect(explainAll(input).first?.headline == "has failed on n1 and will not be recovered")
+    }
+
     @Test func probesAndMonitorCancellationsAreListedWithTheirReasons() throws {
         let history = operation("web_start_0", "start", "0", 0) + operation("web_monitor_10000", "monitor", "10000", 0)
         let input = try cluster(resources: primitive("web"), history: ["web": history])

@@ -82,6 +82,16 @@ import XMLTree
         #expect(wanted.subtracting(given) == [], "\(outcome.errors)")
     }
 
+    @Test func forcedStartOfASecondCopyNeedsForce() throws {
+        let cluster = try TestCluster()
+        cluster.stored = try StatusFixture.document(secondHistory: StatusFixture.running)
+        func isRefused(_ options: String) throws -> Bool {
+            try run("crm_resource --force-start " + options, on: cluster).errors.contains("is running it on n2")
+        }
+        #expect(try isRefused("--resource web"))
+        #expect(try !isRefused("--resource web --force") && !isRefused("--resource d") && !isRefused("--resource off"))
+    }
+
     @Test(arguments: deviceCommands) func fenceAgentGetsWhatIsInEffectOnThisNode(line: String) throws {
         let (outcome, given) = try call(line)
         #expect(given.isSuperset(of: ["disk=of-n1", "passwd=fish"]), "\(outcome.errors)")
