@@ -77,8 +77,12 @@ extension SimulatedCluster {
             self.qnetd?.isGoneUntil = now + adversary.duration(in: token...token * 20)
             traceCluster("the quorum device's server is temporarily unavailable")
         }
-        guard qnetd.isGoneUntil <= now || !isInFaultPhase, let ring = qnetd.rings[node] else { return }
-        guard let castsVote = vote(for: ring, on: node, qnetd) else { return }
+        guard qnetd.isGoneUntil <= now || !isInFaultPhase else {
+            // A client that is cut off when the server returns must not revive the vote that it had before.
+            self.qnetd?.clients[node].lastVote = nil
+            return
+        }
+        guard let ring = qnetd.rings[node], let castsVote = vote(for: ring, on: node, qnetd) else { return }
         self.qnetd?.clients[node].lastVote = (ring, castsVote)
         if !isRegistered(node) { feed(node, .quorumDeviceRequested(.register(name: Self.quorumDevice))) }
         feed(node, .quorumDeviceRequested(.poll(name: Self.quorumDevice, castsVote: castsVote, ring: ring)))
