@@ -116,7 +116,7 @@ extension CIBFileStore {
     /// Throws if a later release has written `cib.xml`. Unlike `load`, it changes no file.
     package func requireReadableFormat() throws(NewerFormat) {
         // Searching is much faster than parsing.
-        guard let text = try? readStoredFile(path("cib.xml")), text.contains(ConfigurationFormat.option.utf8),
+        guard let text = try? readStoredFile(path("cib.xml")), text[...].contains(text: ConfigurationFormat.option),
             let configuration = (try? XMLElement(parsing: text))?.child("configuration")
         else { return }
         try ConfigurationFormat.requireReadable(configuration, of: path("cib.xml"))

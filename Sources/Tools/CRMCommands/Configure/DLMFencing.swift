@@ -36,10 +36,9 @@ extension ConfigurationDraft {
 ///
 /// The program passes the name to dlopen, so neither its ELF header nor its package lists the library.
 private func missingFencingLibrary() -> String? {
-    let prefix = Array("libstonithd.so.".utf8)
-    guard let program = try? readFile("/usr/sbin/dlm_stonith"), let found = program.firstRange(of: prefix) else {
-        return nil
-    }
-    let library = String(decoding: program[found.lowerBound...].prefix { $0 != 0 }, as: UTF8.self)
+    guard let program = try? readFile("/usr/sbin/dlm_stonith"),
+        let start = program[...].firstIndex(ofText: "libstonithd.so.")
+    else { return nil }
+    let library = String(decoding: program[start...].prefix { $0 != 0 }, as: UTF8.self)
     return dlopen(library, RTLD_LAZY) == nil ? library : nil
 }

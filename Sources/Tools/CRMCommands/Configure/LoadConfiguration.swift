@@ -44,7 +44,7 @@ func loadConfiguration(_ session: Session, _ arguments: Arguments) throws {
             draft.notes += changedModes(in: draft).map { "\(source) \($0)" }
         }
         guard case .text(let text) = content else { return }
-        let choosesIDs = text.utf8.contains(UInt8(ascii: "$")) || text.utf8.contains("id=".utf8)
+        let choosesIDs = ["$", "id="].contains(where: ArraySlice(text.utf8).contains(text:))
         if isEquivalent(draft.configuration, to: original, comparesIDs: choosesIDs) { draft.configuration = original }
     }
 }

@@ -26,7 +26,7 @@ package struct OutageFiles: Sendable {
         for path in [timeline + ".old", timeline] {
             for line in ((try? File.read(path)) ?? []).split(separator: UInt8(ascii: "\n")) {
                 let isWanted =
-                    since == nil || ["outage-", "daemon-started"].contains { line.prefix(80).contains($0.utf8) }
+                    since == nil || ["outage-", "daemon-started"].contains { line.prefix(80).contains(text: $0) }
                 guard isWanted, let event = try? TimelineEvent(line: line) else { continue }
                 since = since ?? event.seconds
                 history.note(event)
