@@ -4,6 +4,7 @@ import functools
 import os
 import shutil
 import tempfile
+from pathlib import Path
 
 import pytest
 
@@ -11,6 +12,13 @@ from harness import postgresql
 from harness.lab import Lab
 from harness.layer import Layer
 from harness.volumes import VolumeCluster
+
+
+@pytest.fixture
+def scratch():
+    """pytest's tmp_path is outside the sandbox."""
+    with tempfile.TemporaryDirectory() as directory:
+        yield Path(directory)
 
 
 @pytest.fixture

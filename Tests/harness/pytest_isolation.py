@@ -89,11 +89,14 @@ def _run_isolated(item):
         reports = runtestprotocol(item, log=False)
         file.write_text(json.dumps([config.hook.pytest_report_to_serializable(config=config, report=report) for report in reports]))
 
-    status = run_in_sandbox(work, allows_reboot=True, tmp=item.log_directory / "tmp", limit=timeout and timeout.timeout + GRACE_PERIOD)
+    cpu_seconds = []
+    status = run_in_sandbox(work, allows_reboot=True, tmp=item.log_directory / "tmp", limit=timeout and timeout.timeout + GRACE_PERIOD,
+                            report_cpu=cpu_seconds.append)
     # Otherwise, what the sandbox has printed would be reported for the next test.
     output = "".join(config.pluginmanager.get_plugin("capturemanager").read_global_capture())
     if file.exists():
         reports = [_restore(config, report) for report in json.loads(file.read_text())]
+        reports[-1].user_properties += [("cpu_seconds", round(seconds, 1)) for seconds in cpu_seconds]
         if status != 0:
             report = next((report for report in reports if report.when == "call"), reports[0])
             if report.failed:

@@ -20,13 +20,14 @@ CAP_SYS_BOOT, CAP_SYS_TIME = 22, 25
 HOST_NETWORK = "/run/host-network"
 
 
-def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None, logs=None):
+def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None, logs=None, report_cpu=None):
     """Calls `work()` in a process with its own network, mounts and process IDs, and returns its result as an exit status.
 
     The directory `tmpfs` is backed by memory. With `allows_reboot`, containers may call reboot(2), which only ends the container.
     After `limit` seconds, everything in the sandbox is killed, and the status is 124.
 
-    With `tmp`, the sandbox stands in for a whole host: that directory is its /tmp, and it also has its own /dev/shm, cgroups and loopback.
+    With `tmp`, the sandbox stands in for a whole host: that directory is its /tmp, and it also has its own /dev/shm and cgroups.
+    `report_cpu` then gets the seconds of CPU time that its processes have used.
 
     The work ends with the final check, which searches the directory `logs` (default: `tmp`). If that fails, the status is `final_check.FAILED`.
     """
@@ -50,7 +51,7 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None, 
         if tmp:
             _replace_cgroups(group)
             _replace_temporary_directories(tmp)
-            _set_up_network(host_network, resolver)
+        _set_up_network(host_network, resolver)
         try:
             status = work() or 0
             final_check.require(*searched)
@@ -73,6 +74,8 @@ def run_in_sandbox(work, tmpfs=None, allows_reboot=False, tmp=None, limit=None, 
     finally:
         os.close(host_network)
         if group:
+            if report_cpu and cgroup.unified_hierarchy():
+                report_cpu(cgroup.ControlGroup(group).cpu_seconds())
             cgroup.remove_tree(group)
 
 

@@ -1,8 +1,6 @@
 """The scripts behind `make demo`, `make test` and `make test-all` must not harm the host, or hide a failure."""
 import shutil
 import subprocess
-import tempfile
-from pathlib import Path
 
 import pytest
 
@@ -26,13 +24,6 @@ PACKAGES = [
     ("libsample-dev", 1, "Depends: libsample (= 1)\n", {}), ("libsample-dev", 2, "Depends: libsample (= 2)\n", {}),
 ]
 INSTALL = "/var/checkout/tools/packages reference"
-
-
-@pytest.fixture
-def scratch():
-    """pytest's tmp_path is outside the sandbox."""
-    with tempfile.TemporaryDirectory() as directory:
-        yield Path(directory)
 
 
 @pytest.fixture
