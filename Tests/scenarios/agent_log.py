@@ -143,15 +143,16 @@ class AgentLog:
             calls.remove(call)
             probes.setdefault(call.resource, set()).add(call.node)
         lines = [f"- {' '.join(sorted(nodes))} probe {resource}" for resource, nodes in sorted(probes.items())]
-        for call in in_canonical_order(calls, dependencies):
-            text = call.text()
-            # How often and when failed fencing is retried depends on timing.
+        return lines + [call.text() for call in in_canonical_order(self._without_retries(calls), dependencies)] + alerts
+
+    def _without_retries(self, calls):
+        """How often and when failed fencing is retried depends on timing, so a retry must not order the calls around it."""
+        for call in calls:
             if call.resource == "fencing" and call.status != "0":
-                if text in self.failed_fencing:
+                if call.text() in self.failed_fencing:
                     continue
-                self.failed_fencing.add(text)
-            lines.append(text)
-        return lines + alerts
+                self.failed_fencing.add(call.text())
+            yield call
 
 
 def in_canonical_order(calls, dependencies):

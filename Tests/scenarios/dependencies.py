@@ -2,6 +2,8 @@
 import itertools
 from xml.etree import ElementTree
 
+from agent_log import GOOD
+
 KINDS = {"primitive", "group", "clone", "master", "bundle"}
 
 
@@ -74,7 +76,7 @@ class Dependencies:
             if (is_ending or call.is_probe) and call.node not in fencing.details.split():
                 # Stops and probes on other nodes are not ordered with fencing.
                 return False
-            if call.operation == "start" and call.status == "0" and fencing.operation in ("reboot", "off") and fencing.status != "0":
+            if call.resource != "fencing" and call.status in GOOD and fencing.operation in ("reboot", "off") and fencing.status != "0":
                 # Nothing waits for fencing that fails. A start that should have waited shows beside the attempt that succeeds, or by being there.
                 return False
             if one.resource == other.resource and one.node != other.node and "0" not in (one.status, other.status):
