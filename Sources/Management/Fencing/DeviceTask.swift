@@ -75,29 +75,31 @@ struct DeviceTask: Sendable {
     /// Adds a step to this task if it asks for the same action, and returns whether it did.
     mutating func merge(_ step: FencingStep, _ other: Manner) -> Bool {
         guard device == step.device, !isSpared,
-            case .fence(step.target, let incarnation, step.action, var steps, let delay) = kind
+            case .fence(step.target, _, step.action, _, _) = kind
         else { return false }
-        if !steps.contains(step.id) { steps.append(step.id) }
         manner = Manner(
             pausesBeforeRetry: manner.pausesBeforeRetry && other.pausesBeforeRetry,
             isConfirming: manner.isConfirming || other.isConfirming,
             completesReboot: manner.completesReboot && other.completesReboot)
-        kind = .fence(
-            target: step.target, targetIncarnation: incarnation, action: step.action, steps: steps,
-            delay: other.isConfirming ? nil : delay)
+        add(step, keepsDelay: !other.isConfirming)
         return true
     }
 
     /// Adds a step to this task if it is running for an earlier step of the same request, and returns whether it did. The agent
     /// may already have sent its command, so only its result tells whether the target was spared.
     mutating func answerToo(_ step: FencingStep) -> Bool {
-        guard isRunning, device == step.device,
-            case .fence(let target, let incarnation, let action, let steps, let delay) = kind,
+        guard isRunning, device == step.device, case .fence(_, _, _, let steps, _) = kind,
             steps.contains(where: { $0.request == step.id.request })
         else { return false }
-        let all = steps.contains(step.id) ? steps : steps + [step.id]
-        kind = .fence(target: target, targetIncarnation: incarnation, action: action, steps: all, delay: delay)
+        add(step, keepsDelay: true)
         return true
+    }
+
+    private mutating func add(_ step: FencingStep, keepsDelay: Bool) {
+        guard case .fence(let target, let incarnation, let action, let steps, let delay) = kind else { return }
+        kind = .fence(
+            target: target, targetIncarnation: incarnation, action: action,
+            steps: steps.contains(step.id) ? steps : steps + [step.id], delay: keepsDelay ? delay : nil)
     }
 
     /// The lost node that the device is to power off, unless there is no need to ask the device first.

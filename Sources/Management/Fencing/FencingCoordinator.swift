@@ -159,6 +159,13 @@ struct FencingCoordinator: Sendable {
             return (outcome, nil, [])
         }
         let operation = operations.remove(at: index)
+        var outcome = outcome
+        // The witness's word that a node has stopped its resources can be overtaken by the return of that very daemon.
+        if context.hasWitness, outcome.result == .succeeded, outcome.devices == [FencingConfiguration.watchdog],
+            operation.isSpared, !operation.hasRestarted, context.incarnation(of: outcome.target) != nil
+        {
+            outcome.result = .spared
+        }
         let isProof =
             outcome.result == .succeeded && outcome.action != .on && operation.isForKnownIncarnation
             && !(outcome.wasAlreadyDown && context.holdings[outcome.target]?.isFenced == true)
