@@ -22,3 +22,15 @@ package func readClusterStatus(_ input: SchedulerInput) -> ClusterStatus {
     var shared = SharedPhaseState(input)
     return clusterStatus(of: readCluster(input, &shared), shared)
 }
+
+/// Returns the `unfenceable` nodes of `schedule`'s output. For a healthy cluster, that takes no placement or planning.
+package func findUnfenceableNodes(_ input: SchedulerInput) -> [String] {
+    var shared = SharedPhaseState(input)
+    let cluster: ClusterState = readCluster(input, &shared)
+    let placement: Placement = readConstraints(cluster, &shared).initialPlacement
+    // The later phases make only offline and remote nodes unclean.
+    let isHealthy: Bool = cluster.nodeOrder.allSatisfy {
+        !cluster.nodes[$0].isRemoteKind && placement[$0].flags.intersection([.online, .unclean]) == .online
+    }
+    return isHealthy ? [] : schedule(input).unfenceable
+}

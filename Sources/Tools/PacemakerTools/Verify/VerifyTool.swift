@@ -170,7 +170,7 @@ private struct VerifyTool {
         let clock = host.clock()
         var input = SchedulerInput(cib: CIBDocument.upgradedRoot(of: root), now: WallTime(seconds: clock.seconds))
         input.utcOffset = clock.offset
-        return schedule(input).unfenceable
+        return findUnfenceableNodes(input)
     }
 
     private func schemaFailure(_ root: XMLElement) -> CIBFailure? {

@@ -47,6 +47,13 @@ struct Scenario: CustomTestStringConvertible {
         #expect(first.placement == second.placement)
     }
 
+    @Test(arguments: Scenario.all, ["0", "1"])
+    func unfenceableNodesAreThoseOfAWholeSchedule(scenario: Scenario, quorum: String) throws {
+        var input = try scenario.input()
+        input.cib["have-quorum"] = quorum
+        #expect(findUnfenceableNodes(input) == schedule(input).unfenceable)
+    }
+
     @Test(arguments: Scenario.all)
     func transitionGraphRoundTripsThroughXML(scenario: Scenario) throws {
         let graph = schedule(try scenario.input()).graph

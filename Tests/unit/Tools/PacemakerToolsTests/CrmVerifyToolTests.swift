@@ -33,6 +33,18 @@ private let faulty = "crm_verify: Errors found during check: config not valid\n"
         #expect(outcome.code == 78 && outcome.error.hasPrefix("cib.xml:5: rsc-pattern exceeds the limit"))
     }
 
+    @Test func onlineNodeThatALostTicketMakesUncleanIsReported() {
+        let status = """
+            <status><node_state id='1' uname='n1' in_ccm='true' crmd='online' join='member' expected='member'>
+            <lrm id='1'><lrm_resources><lrm_resource id='web' class='lsb' type='x'>
+            <lrm_rsc_op id='web_last_0' operation='start' call-id='1' rc-code='0' op-status='0' interval='0'/>
+            </lrm_resource></lrm_resources></lrm></node_state></status>
+            """
+        let ticket = "<rsc_ticket id='t' rsc='web' ticket='site' loss-policy='fence'/>"
+        let outcome = verify(cib(options: "", resources: web, constraints: ticket, status: status), "-VV")
+        #expect(outcome.error.contains("Node n1 is unclean but cannot be fenced"))
+    }
+
     @Test func fencingEnabledWithoutFenceDeviceIsAnError() {
         #expect(verify(cib(options: "")).error == faulty + "-V may provide more details\n")
         #expect(
