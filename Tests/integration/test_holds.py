@@ -35,6 +35,7 @@ def test_unusable_agents_fence_nobody_and_the_status_names_the_remedy(pair):
     assert "proxy is held back, because it may be running on n1" in status(n1) and "is down" not in status(n1)
     n1.sh("crm --force configure delete proxy; chmod 644 /usr/lib/ocf/resource.d/site/app")
     eventually(lambda: "app is blocked, because it may be running on n1" in status(n1), "the warning")
+    assert "running there again" not in status(n1)
     n1.sh("chmod 755 /usr/lib/ocf/resource.d/site/app")
     eventually(lambda: "blocked" not in status(n1), "the monitor to succeed")
     assert "proxy" not in status(n1) and pair.locations("app") == ["n1"] and pair.fenced() == []

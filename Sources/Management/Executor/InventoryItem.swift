@@ -124,7 +124,8 @@ struct InventoryItem: Sendable, Equatable {
     /// Whether a probe has found what both the item and the scheduler expect: a healthy resource in its role and with its
     /// parameters, or none.
     func isConfirmed(by probe: OperationResult) -> Bool {
-        guard probe.status == .done else { return false }
+        // An earlier probe that could not be launched would keep the resource blocked.
+        guard probe.status == .done, history.lastAction?.status != .notInstalled else { return false }
         if probe.request.expectedCode == .notRunning {
             return probe.code == .notRunning && (!needsStop || hold == .unseen)
         }

@@ -36,6 +36,8 @@ package struct SchedulerOutput: Sendable {
     package var stranded: [StrandedResource] = []
     /// By resource, the node that should take over a virtual IP address if that has a lease.
     package var successors: [String: String] = [:]
+    /// A resource whose failure expires as soon as `graph` has recovered it, which only another run can notice.
+    var failureExpiringAfterRecovery: String?
 
     /// All actions that were considered, including those that will not be executed, for drawing. It is empty unless
     /// `SchedulerOptions.drawsGraph` is set.
@@ -123,6 +125,8 @@ extension ComputedSchedule {
             warnings: output.notices.map { ($0.severity == .error ? "error: " : "") + $0.message })
         stranded = RetryTrial(input: input, output: output).harmlessRetries()
         successors = output.successors
-        reasonForAnotherRun = output.leftDemoted.first.map { "\($0.resource) must be promoted again" }
+        reasonForAnotherRun =
+            output.leftDemoted.first.map { "\($0.resource) must be promoted again" }
+            ?? output.failureExpiringAfterRecovery.map { "the failure of \($0) has expired" }
     }
 }

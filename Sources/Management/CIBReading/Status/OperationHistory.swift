@@ -94,10 +94,10 @@ package struct OperationHistory: RandomAccessCollection, Sendable {
     /// Whether the result of a probe may replace the history.
     ///
     /// It must not hide a running action, half a migration, or a failure that the cluster has yet to respond to. A failed
-    /// probe says only that the state is in doubt.
+    /// probe says only that the state is in doubt, and so does a monitor that could not be launched.
     package var mayBeVerified: Bool {
-        unrecoveredFailure?.isProbe != false && !entries.contains { $0.isPending && !$0.isRecurring }
-            && lastAction?.name != "migrate_to"
+        unrecoveredFailure.map { $0.isProbe || $0.isRecurring && $0.status == .notInstalled } != false
+            && !entries.contains { $0.isPending && !$0.isRecurring } && lastAction?.name != "migrate_to"
     }
 
     /// Whether the entries that are no failures still describe the resource: an action or a probe has not failed, and

@@ -26,7 +26,9 @@ extension Reasoning {
             let what =
                 failures.last.map { "its \($0.text) on \($0.node)" }
                 ?? "it has failed or is active on more than one node"
-            return "It is blocked because \(what). The cluster will not act on it until it is cleaned up."
+            let end =
+                failures.last?.operation == "monitor" ? "a monitor succeeds or it is cleaned up" : "it is cleaned up"
+            return "It is blocked because \(what). The cluster will not act on it until \(end)."
         }
         if cluster.ledger.cluster.isInMaintenance {
             return "maintenance-mode is enabled, so the cluster is not managing it."

@@ -170,7 +170,7 @@ struct TransitionTracker: Sendable {
         if wasRequested {
             let event = ClusterEvent.Kind.actionFinished(
                 operation: key.description, resource: key.resource, node: node, resultCode: code,
-                result: report.result, exitReason: report.exitReason)
+                result: report.isCancellation ? "cancelled" : report.result, exitReason: report.exitReason)
             effects.append(.publish(event))
         }
         if judgement.isDegraded { effects.append(.log(.warning, "\(key) on \(node): \(report.outcome)")) }

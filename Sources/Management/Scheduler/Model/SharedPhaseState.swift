@@ -12,6 +12,8 @@ struct SharedPhaseState: Sendable {
     var stalledCount = 0
     /// The failures that keep resources off nodes.
     var failureBans: [FailureBan] = []
+    /// The resources with a failure that would have expired, if it did not still need recovery.
+    var overdueFailures: Set<String> = []
     /// The recorder of the reasons for decisions, or `nil` if no explanation was requested.
     var ledger: LedgerRecorder?
 

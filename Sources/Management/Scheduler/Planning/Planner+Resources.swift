@@ -16,6 +16,7 @@ extension Planner {
         for doubt in state.doubts where doubt.obstacle == nil {
             let stop = action(doubt.resource, ActionKey(.cleanupStop), .cleanupStop, on: doubt.node, optional: false)
             plan.actions[stop].setMeta(TransitionGraph.Action.cleanupMark, "true")
+            orderBeforeUnfencing(doubt.resource, doubt.node, stop)
         }
         orderRemoteConnections()
         planFencingAndShutdowns()
@@ -192,7 +193,6 @@ extension Planner {
                 optional = false
             }
             let stop = stopAction(index, on: current, optional: optional)
-            let flags = state.resources[index].flags
             let working = placement[index]
             if placement[index].assignedNode == nil {
                 setReason(stop, .noNodeAvailable, overwriting: true)
@@ -200,10 +200,7 @@ extension Planner {
                 setReason(stop, .multiplyActive, overwriting: true)
             }
             if !working.flags.contains(.managed) { plan.actions[stop].flags.remove(.runnable) }
-            if flags.contains(.needsUnfencing) {
-                let unfencing = fencingAction(on: current, "on", optional: true, because: nil)
-                plan.order(stop, unfencing, .thenImpliesFirst)
-            }
+            orderBeforeUnfencing(index, current, stop)
         }
     }
 

@@ -21,8 +21,10 @@ extension Planner {
     mutating func planRecurring(_ index: ResourceIndex) {
         let resource = state.resources[index]
         let working = placement[index]
-        if working.flags.contains(.blocked) || resource.flags.contains(.maintenance) { return }
+        // Only a monitor can notice that a missing agent is back.
+        if working.isBlockedByFault || resource.flags.contains(.maintenance) { return }
         let assigned = working.assignedNode
+        if working.isManaged, !state.input.options.matchesPacemaker { dropRepetitions(index, except: assigned) }
         var start: ActionIndex?
         if let assigned, !placement[assigned].flags.contains(.maintenance),
             working.nextRole != .stopped || !working.isManaged
@@ -33,6 +35,20 @@ extension Planner {
             guard let operation = recurring(definition, of: index) else { continue }
             if let start { planForActive(index, operation, start, on: assigned) }
             planForInactive(index, operation, on: assigned)
+        }
+    }
+
+    /// Keeps an expired failure from scheduling its monitor again on a node that the resource is leaving.
+    ///
+    /// - Deviation: the plan that matches Pacemaker lets that monitor run after the stop, where it reports a failure.
+    private mutating func dropRepetitions(_ index: ResourceIndex, except assigned: NodeIndex?) {
+        guard state.resources[index].activeNodes.contains(where: { $0 != assigned }) else { return }
+        for each in plan.actions(of: index) {
+            let action = plan.actions[each]
+            guard action.isRecurring, action.task != .cancel, action.expected != .notRunning, let node = action.node,
+                node != assigned
+            else { continue }
+            plan.actions[each].flags.insert(.optional)
         }
     }
 

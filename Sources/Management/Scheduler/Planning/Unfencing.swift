@@ -57,6 +57,13 @@ extension Planner {
         return flags.contains(.online) && flags.isDisjoint(with: [.unclean, .shutdown])
     }
 
+    /// Orders a stop before the unfencing of its node, so that what has outlived a fencing never regains its storage.
+    mutating func orderBeforeUnfencing(_ index: ResourceIndex, _ node: NodeIndex, _ stop: ActionIndex) {
+        guard state.resources[index].flags.contains(.needsUnfencing) else { return }
+        let unfencing = fencingAction(on: node, "on", optional: true, because: nil)
+        plan.order(stop, unfencing, .thenImpliesFirst)
+    }
+
     /// Orders an action after the unfencing of its node, if the resource `index` needs unfencing or is a fence device.
     /// If the node has never been unfenced, also schedules that unfencing.
     mutating func orderAfterUnfencing(

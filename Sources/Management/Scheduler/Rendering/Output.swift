@@ -14,6 +14,9 @@ extension PlanReader {
         output.stalledCount = shared.stalledCount
         output.stranded = strandedResources()
         output.successors = successors()
+        output.failureExpiringAfterRecovery = shared.overdueFailures.sorted().first { id in
+            graph.actions.contains { $0.endsRole && $0.primitive == id }
+        }
         // An unclean node also puts this input in the warning series.
         let hasUncleanNode = state.nodes.indices.contains { placement[$0].flags.contains(.unclean) }
         if hasUncleanNode || !shared.notices.isEmpty { output.series = .warning }

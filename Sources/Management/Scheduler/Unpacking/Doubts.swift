@@ -24,7 +24,6 @@ extension ClusterReader {
         (reading.lastFailure, reading.lacksAgent) = (entry.recorded, isBlocked && !reading.isDisplaced)
         recordFailure(entry, reading)
         if reading.lacksAgent {
-            reading.response = max(reading.response, .block)
             if entry.operation != "monitor" { reading.hasFailed = true }
             if hold == .promoted { placement[index].currentRole = .promoted } else { setActive(index) }
             return true

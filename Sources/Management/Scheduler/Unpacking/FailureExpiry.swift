@@ -5,28 +5,35 @@ import CIBReading
 extension ClusterReader {
     /// Returns whether a failure is older than `failure-timeout`, and schedules the clearing of expired fail counts.
     mutating func hasExpired(_ entry: inout HistoryEntry, _ reading: HistoryUnpackState) -> Bool {
-        let wasLaunched = entry.execution != .notInstalled
-        if !wasLaunched, state.input.options.matchesPacemaker { return false }
+        // Pacemaker never lets a missing agent expire. Without the entry of such a probe, a running resource would seem stopped.
+        if entry.execution == .notInstalled,
+            entry.isProbe || !entry.recorded.isWrittenByLockstep || state.input.options.matchesPacemaker
+        {
+            return false
+        }
         let index = reading.resource
         let isLastFailure = entry.recorded.isLastFailure
         let expiration = seconds(placement[index].failureExpiration)
         var expired = false
         var unexpired = Score.zero
         if expiration > 0, let lastRun = entry.recorded.changed {
-            expired = state.epoch >= lastRun + expiration && !reading.needsRecovery && !ignoresTimeout(entry, index)
+            let isDue = state.epoch >= lastRun + expiration && !ignoresTimeout(entry, index)
+            expired = isDue && !reading.needsRecovery
+            if isDue, isLastFailure, reading.needsRecovery {
+                shared.overdueFailures.insert(baseName(state.resources[index].id))
+            }
             let count = failCount(of: index, on: reading.node, for: entry.recorded)
             unexpired = count.count
             let until = count.lastFailure + expiration + 1
             if unexpired != .zero, state.epoch < until { shared.recheck(at: until) }
-            // A failed probe has no fail count, but can ban its resource anyway.
-            if wasLaunched, isLastFailure, entry.isProbe, entry.recorded.isFailure,
-                !state.input.options.matchesPacemaker
+            // A probe adds to no fail count, but it can ban its resource, or replace the failure that a count expires with.
+            if isLastFailure, entry.isProbe, !state.input.options.matchesPacemaker,
+                entry.recorded.isFailure
+                    || failCount(of: index, on: reading.node, effective: false, for: entry.recorded).count != .zero
             {
                 shared.recheck(at: lastRun + expiration + 1)
             }
         }
-        // Its fail count still expires, with the stop that follows.
-        guard wasLaunched else { return false }
         var clears = false
         var reason = RequiredActionReason.expired
         if expired {
@@ -68,7 +75,9 @@ extension ClusterReader {
     }
 
     private mutating func parametersChanged(since entry: HistoryEntry, _ reading: HistoryUnpackState) -> Bool {
-        guard entry.operation == "start" || entry.operation == "monitor" else { return false }
+        guard entry.operation == "start" || entry.operation == "monitor", entry.execution != .notInstalled else {
+            return false
+        }
         if usesHostNameAsAddress(reading.resource) {
             state.delayedChecks.append(
                 DelayedCheck(

@@ -56,7 +56,7 @@ extension ClusterReader {
         noteDoubt(after: history, reading)
         keepRecurring(history, index, on: node)
         let wasFailed = placement[index].flags.contains(.failed)
-        finalizeState(index, on: node, reading.response)
+        finalizeState(index, on: node, max(reading.response, reading.lacksAgent ? .block : .ignore))
         if reading.lacksAgent, !reading.hasFailed, !wasFailed {
             placement[index].flags.remove(.failed)
             placement[index].flags.insert(.unmonitored)

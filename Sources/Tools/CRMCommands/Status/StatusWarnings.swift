@@ -86,9 +86,8 @@ package struct StatusWarnings {
         let last = status.failures.sorted { $0.changed ?? 0 > $1.changed ?? 0 }.filter {
             seen.insert($0.name.resource).inserted
         }
-        let healthy = Dictionary(grouping: status.instances.filter { !$0.hasFailed && $0.pending == nil }) {
-            baseName($0.id)
-        }
+        let working = status.instances.filter { !$0.hasFailed && !$0.isBlocked && $0.pending == nil }
+        let healthy = Dictionary(grouping: working) { baseName($0.id) }
         // The start of a copy succeeds before its server is up, and its monitor while it is being repaired.
         let sets = (try? ClusterCopies(session).all()) ?? []
         let ranked = last.map { failure in

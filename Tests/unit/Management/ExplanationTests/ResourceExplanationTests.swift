@@ -36,6 +36,11 @@ import XMLTree
             ])
     }
 
+    @Test(arguments: [("stop", "until it is cleaned up"), ("monitor", "until a monitor succeeds or it is cleaned up")])
+    func explanationOfABlockedResourceSaysWhatEndsTheBlock(operation: String, end: String) throws {
+        #expect(text(try ask("web", running: "n1", blockedBy: operation)).contains(end))
+    }
+
     @Test func standbyIsGivenAsTheReasonForMovingTheResource() throws {
         let answer = try ask("web", running: "n1", standby: "n1")
         let subject = try #require(answer.subjects.first)
@@ -93,10 +98,25 @@ import XMLTree
 
     private func ask(
         _ resource: String, whyNotNode: String? = nil, running: String? = nil, standby: String? = nil,
-        meta: [(String, String)] = [], constraints: [XMLElement] = []
+        meta: [(String, String)] = [], constraints: [XMLElement] = [], blockedBy failedOperation: String? = nil
     ) throws -> Explanation {
         var primitive = XMLElement("primitive", ["id": "web", "class": "ocf", "provider": "lockstep", "type": "Dummy"])
         primitive.children.append(pairs("meta_attributes", "web-meta", meta))
+        var failures: [XMLElement] = []
+        if let operation = failedOperation {
+            let (interval, key) = (operation == "monitor" ? "10000" : "0", "2:1:0:00000000-0000-0000-0000-000000000000")
+            let definition = XMLElement(
+                "op", ["id": "web-op", "name": operation, "interval": interval + "ms", "on-fail": "block"])
+            primitive.children.append(XMLElement("operations", children: [definition]))
+            failures.append(
+                XMLElement(
+                    "lrm_rsc_op",
+                    [
+                        "id": "web_last_failure_0", "operation_key": "web_\(operation)_\(interval)",
+                        "operation": operation, "interval": interval, "call-id": "2", "rc-code": "1", "op-status": "0",
+                        "transition-key": key, "transition-magic": "0:1;\(key)", "last-rc-change": "1699999500",
+                    ]))
+        }
         let names: [String] = ["n1", "n2"]
         let nodes = names.enumerated().map { number, name in
             XMLElement(
@@ -118,7 +138,7 @@ import XMLTree
                 ])
             let entry = XMLElement(
                 "lrm_resource", ["id": "web", "type": "Dummy", "class": "ocf", "provider": "lockstep"],
-                children: [history])
+                children: [history] + (isActive ? failures : []))
             return XMLElement(
                 "node_state",
                 [

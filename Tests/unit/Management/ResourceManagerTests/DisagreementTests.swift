@@ -32,7 +32,7 @@ import XMLTree
         #expect(cluster[1].document.version == version)
         set("is-managed", "true", in: cluster)
         #expect(cluster.nodes[0].active == ["web"])
-        cluster.run(.seconds(1000))
+        cluster.run(.seconds(10))
         #expect(failCount(cluster) == nil, "it expires after the recovery")
     }
 
