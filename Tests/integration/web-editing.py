@@ -204,6 +204,7 @@ def protect_command():
     page.press("serve is down", "#down")
     page.shows("#down", "the licence has expired")
     page.check_layout("last-lines")
+    assert not page.text("[data-application=serve] [data-label='Up for']")
     page.press("^Open serve$", "#down")
     page.shows("#dialog .problem", "the licence has expired")
     assert page.text("#dialog").count("start failed") == 1 and "crm " not in page.text("#dialog"), page.text("#dialog")

@@ -77,6 +77,28 @@ def check_outage():
     page.until("the outage to disappear", lambda: "mail is down" not in page.text("#past"))
 
 
+def headline(*applications):
+    """Returns how the page sums up an incident. Each application is its name, its seconds of downtime, and whether that is over."""
+    wholes = [{"resource": name, "certainty": "exact", "seconds": seconds, "over": is_over, "spans": []} for name, seconds, is_over in applications]
+    incident = {"begin": 0, "reason": "n1 was lost", "applications": [{"whole": whole, "parts": [whole]} for whole in wholes]}
+    return page.driver.execute_async_script("""
+        const [incident, done] = arguments;
+        import("./api.js").then(({ known, publish }) => {
+            const real = known.outages;
+            publish("outages", [incident]);
+            const text = document.querySelector("#past summary").lastChild.textContent;
+            publish("outages", real);
+            done(text.trim());
+        });""", incident)
+
+
+def check_headlines():
+    text = headline(("mail", 9, True), ("shop", 2, False), ("wiki", 1, False))
+    assert text == "shop is down, with 1 more application, and 1 more had been, because n1 was lost", text
+    text = headline(("shop", 2, True), ("mail", 9, True))
+    assert re.fullmatch(r"mail was down for 9[.0]* s, with 1 more application, because n1 was lost", text), text
+
+
 def check_lost_node():
     """With a wrong hardware address, packets vanish as if the node had lost power."""
     say("serve n1")
@@ -151,6 +173,7 @@ with Browser(*sys.argv[1:3]) as page:
         page.until("the move", lambda: "shop" in node(target))
     check_actions()
     check_outage()
+    check_headlines()
     say("told a reader watched, an operator moved the service there and back")
 
     # Dark, then a phone.

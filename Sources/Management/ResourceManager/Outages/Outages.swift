@@ -191,13 +191,18 @@ struct Outages: Sendable {
         for id in changed.sorted() {
             var reading = catalog.services[id].map { self.reading(of: $0, nodeCount: expected, in: cluster) }
             if let standIn = states.nodes.values.first(where: { $0.standIns[id] != nil && presence[$0.name] != nil }) {
-                // The cluster may learn of a takeover before it learns of the loss, which was an outage nevertheless.
-                let hasLostOwner = recorder.nodes(of: id).contains { presence[$0] == nil }
-                if hasLostOwner, let event = recorder.observe(id, reading, at: moment) {
-                    effects.append(.publish(.outage(event)))
+                let silence = standIn.standIns[id].map { Double($0.milliseconds) / 1000 }
+                // A takeover proves an outage, although the owner's history shows none if it has only paused or lost its link.
+                if case let owners = recorder.nodes(of: id), !owners.isEmpty, !owners.contains(standIn.name) {
+                    var before = reading
+                    for owner in owners where presence[owner] != nil {
+                        before?.states[owner] = .failed
+                        before?.unnoticedSeconds[owner] = silence
+                    }
+                    if let event = recorder.observe(id, before, at: moment) { effects.append(.publish(.outage(event))) }
                 }
                 reading?.states[standIn.name] = .started
-                reading?.secondsUntilStandIn = standIn.standIns[id].map { Double($0.milliseconds) / 1000 }
+                reading?.secondsUntilStandIn = silence
             }
             if let event = recorder.observe(id, reading, at: moment) { effects.append(.publish(.outage(event))) }
             worked[id] = catalog.followed[id].map { _ in Set(recorder.nodes(of: id)).union(worked[id] ?? []) }
@@ -268,12 +273,20 @@ struct Outages: Sendable {
                 if record.unnoticedSeconds > 0 { reading.unnoticedSeconds[node.name] = record.unnoticedSeconds }
                 if record.isFoundByProbe { reading.isFailureUndated = true }
                 let isIgnored = record.failedOperation.map(service.ignoredOperations.contains) ?? false
-                let effective = isIgnored ? max(state, .started) : record.state
+                var effective = isIgnored ? max(state, .started) : record.state
+                if let departure = record.departure, !isAwaited(departure, of: name) { effective = .unprobed }
                 reading.states[node.name] = max(effective, reading.states[node.name] ?? effective)
             }
         }
         reading.isProbedEverywhere = reading.states.values.count { $0 != .unprobed } >= nodeCount
         return reading
+    }
+
+    /// Returns whether a migrating guest has a target. Only then does its departure say that it works.
+    private func isAwaited(_ migration: String, of name: String) -> Bool {
+        states.records[name, default: [:]].contains { place, record in
+            record.arrival == migration && states.nodes[place.node].flatMap { presence[$0.name] } == .current
+        }
     }
 }
 

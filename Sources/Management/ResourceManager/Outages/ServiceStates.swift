@@ -30,6 +30,10 @@ struct ServiceStates: Sendable {
         var isFoundByProbe = false
         /// Whether a recurring monitor has found it working.
         var isMonitored = false
+        /// The live migration by which it has left, if it has not been stopped here since.
+        var departure: String?
+        /// The live migration by which it has come or is expected, unless it has failed or been stopped since.
+        var arrival: String?
     }
 
     struct Place: Hashable {
@@ -78,9 +82,11 @@ struct ServiceStates: Sendable {
 
     private static func standIns(on node: RecordedNode) -> [String: Duration] {
         var silences: [String: Duration] = [:]
-        for (name, value) in node.attributes(withPrefix: LeaseState.attributePrefix) {
-            guard case .standingIn(let silence) = LeaseState(text: value) else { continue }
-            silences[String(name.dropFirst(LeaseState.attributePrefix.count))] = silence
+        for attribute in node.attributes where LeaseState.isStandingIn(attribute.value) {
+            guard attribute.name.hasPrefix(LeaseState.attributePrefix),
+                case .standingIn(let silence)? = attribute.value.map(LeaseState.init(text:))
+            else { continue }
+            silences[String(attribute.name.dropFirst(LeaseState.attributePrefix.count))] = silence
         }
         return silences
     }
@@ -127,13 +133,27 @@ struct ServiceStates: Sendable {
     /// Returns what the newest conclusive operation in a history says.
     private static func record(_ resource: RecordedResource) -> Record {
         // A monitor that could not be launched says nothing about a service that has been running.
-        let history = resource.operations.ignoring {
-            $0.status == .notInstalled && $0.name == "monitor" && $0.isKnownToRun
+        func isUnlaunched(_ entry: RecordedOperation) -> Bool {
+            entry.status == .notInstalled && entry.name == "monitor" && entry.isKnownToRun
         }
+        let all = resource.operations
+        let history = all.ignoring(where: isUnlaunched)
         let states = history.reversed().lazy.compactMap { entry in entry.outcome.map { (entry, Self.state($0)) } }
-        guard let (last, state) = states.first else { return Record(state: .unprobed) }
+        guard let (last, state) = states.first else {
+            // Such a probe has replaced the entry of the start.
+            if let probe = all.last(where: isUnlaunched) {
+                return Record(state: probe.hold == .promoted ? .promoted : .started)
+            }
+            return Record(state: .unprobed, arrival: history.lastAction?.migration)
+        }
         guard let failure = state == .failed ? last : history.unrecoveredFailure else {
-            return Record(state: state, isMonitored: last.isRecurring && state >= .started)
+            var record = Record(state: state, isMonitored: last.isRecurring && state >= .started)
+            if last.name == "migrate_to" {
+                record.departure = last.migration
+            } else if state != .stopped {
+                record.arrival = history.lastAction?.migration
+            }
+            return record
         }
         return Record(
             state: .failed, beforeFailure: states.first { $0.1 != .failed }?.1, failedOperation: failure.name,

@@ -109,11 +109,61 @@ import XMLTree
         if daemonRestarts { JoiningTests.Absence.crash.happen(to: cluster) {} }
         #expect(status(cluster).resources(named: "disk").map(\.isBlocked) == [true])
         cluster.missingAgents = []
-        // The monitor that would notice has ended with the daemon.
-        if daemonRestarts { cluster.refusal(of: .refresh(resource: "disk", node: nil)) }
         cluster.run(.seconds(10))
         #expect(status(cluster).resources(named: "disk").map(\.isBlocked) == [false])
         #expect(changes(cluster).filter { !$0.contains("fence") }.isEmpty)
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func agentThatReturnsAfterAMaintenanceIsNoticed(wasMissingBefore: Bool, hasDied: Bool) throws {
+        let cluster = try cluster(Self.service("web", operations: "<op id='m' name='monitor' interval='5s'/>"))
+        if wasMissingBefore { cluster.missingAgents = ["n1 web"] }
+        cluster.run(.seconds(10))
+        cluster.setOption("maintenance-mode", "true")
+        cluster.missingAgents = ["n1 web"]
+        cluster.setOption("maintenance-mode", "false")
+        cluster.run(.seconds(40))
+        #expect(status(cluster).resources(named: "web").map(\.isBlocked) == [true])
+        #expect(cluster[2].status.outages["web"] == nil)
+        if hasDied { cluster.lose("web", on: 1) }
+        cluster.missingAgents = []
+        cluster.run(.seconds(10))
+        #expect(status(cluster).resources(named: "web").map(\.isBlocked) == [false])
+        #expect(changes(cluster) == (hasDied ? ["n1 web stop", "n1 web start"] : []))
+    }
+
+    @Test func monitorThatAMaintenanceEndsIsNotReportedAsASuccess() throws {
+        let cluster = try cluster(Self.service("web", operations: "<op id='m' name='monitor' interval='5s'/>"))
+        cluster.setOption("maintenance-mode", "true")
+        let results: [String] = cluster.nodes[1].events.compactMap {
+            if case .actionFinished("web_monitor_5000", _, _, _, let result, _) = $0.kind { result } else { nil }
+        }
+        #expect(results == ["ok", "cancelled"])
+    }
+
+    @Test func probeAfterAMaintenanceReplacesOneThatCouldNotBeLaunched() throws {
+        let cluster = try cluster(Self.service("web"))
+        for agents: Set in [["n1 web"], []] {
+            cluster.setOption("maintenance-mode", "true")
+            cluster.missingAgents = agents
+            cluster.setOption("maintenance-mode", "false")
+            #expect(status(cluster).resources(named: "web").map(\.isBlocked) == [!agents.isEmpty])
+        }
+        #expect(changes(cluster).isEmpty)
+    }
+
+    @Test func resourceThatAProbeMissesIsStoppedBeforeItsNodeIsUnfenced() throws {
+        let cluster = try cluster(Self.service("web"))
+        cluster.behavior = { node, _, operation in node == "n1" && operation == "monitor" ? (7, .zero) : nil }
+        cluster.setOption("maintenance-mode", "true")
+        cluster.refusal(of: .refresh(resource: "web", node: nil))
+        let meta = "<meta_attributes id='f'><nvpair id='f-p' name='provides' value='unfencing'/></meta_attributes>"
+        cluster.change([
+            .modify(try XMLElement(parsing: "<primitive id='fence'>\(meta)</primitive>"), in: .section(.resources)),
+            .deleteMatching(xpath: "//nvpair[@name='maintenance-mode']"),
+        ])
+        let steps = cluster.operations.filter { $0 == "n1 web stop" || $0.hasSuffix("unfences n1") }
+        #expect(steps.count == 2 && steps.first == "n1 web stop")
     }
 
     @Test func launchThatTheKernelRefusesStopsNothingAndFencesNobody() throws {
@@ -400,6 +450,19 @@ import XMLTree
         cluster.refusal(of: .fence(node: "n1", action: .off))
         cluster.run(.seconds(15))
         #expect(changes(cluster).filter { $0.contains("vm") } == ["n1 vm migrate_to", "n3 vm stop", "n2 vm start"])
+    }
+
+    @Test func guestThatHasLeftForALostNodeDoesNotCountAsRunningOnItsSource() throws {
+        let cluster = try cluster(Self.guest("vm"))
+        cluster.behavior = { _, _, operation in operation == "migrate_from" ? (0, .seconds(10)) : nil }
+        cluster.fenceBehavior = { _ in (1, .milliseconds(20)) }
+        move("vm", to: "n3", cluster)
+        #expect(cluster[2].status.outages["vm"] == nil)
+        // The stop on the source would reveal the outage.
+        cluster.scheduleDuration = .seconds(50)
+        cluster.crash(3)
+        cluster.run(.seconds(40))
+        #expect(!changes(cluster).contains("n1 vm stop") && cluster[2].status.outages["vm"] != nil)
     }
 
     @Test func changeOfPlanWhileAConnectionMigratesStopsTheRemoteNodeCleanly() throws {
