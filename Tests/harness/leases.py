@@ -32,14 +32,14 @@ http {
 class LeaseCluster(Cluster):
     """A pair has a witness and watchdogs unless `has_witness` is false. The others have fence devices. A fenced node stays off."""
 
-    def __init__(self, directory, count=2, has_witness=None):
+    def __init__(self, directory, count=2, has_witness=None, witness_settings=witness.SETTINGS):
         layer = Layer(f"{directory}/layer")
         layer.install_lockstep("node", "names", "witness")
         write_file(f"{layer.path}/usr/sbin/fence_lab", FENCE_AGENT)
         os.chmod(f"{layer.path}/usr/sbin/fence_lab", 0o755)
         write_file(f"{layer.path}/etc/nginx/nginx.conf", NGINX)
         has_witness = count == 2 if has_witness is None else has_witness
-        settings = corosync_conf.ENCRYPTED | (witness.SETTINGS if has_witness else {"quorum.two_node": 1} if count == 2 else {})
+        settings = corosync_conf.ENCRYPTED | (witness_settings if has_witness else {"quorum.two_node": 1} if count == 2 else {})
         super().__init__("lockstep", directory, layer, count, links=2, cluster_links=1, settings=settings,
                          outsiders=["w"] * has_witness + ["client"])
         self.witness, self.probe, self.probe6 = None, None, None

@@ -6,7 +6,10 @@ from harness import write_file
 from harness.watchdog import Watchdog
 
 KEY = "5a" * 32
-SETTINGS = {"quorum.two_node": 1, "witness.address": "10.77.0.3", "witness.id": "test", "witness.watchdog_device": "/run/watchdog"}
+_PAIR = {"quorum.two_node": 1, "witness.id": "test", "witness.watchdog_device": "/run/watchdog"}
+SETTINGS = _PAIR | {"witness.address": "10.77.0.3"}
+# The record is in a directory that the nodes share, and the server stays unused.
+DIRECTORY_SETTINGS = _PAIR | {"witness.directory": "/run/lab/witness"}
 OPTIONS = '<nvpair id="o-2" name="stonith-watchdog-timeout" value="-1"/>'
 
 
@@ -20,6 +23,7 @@ class Witness:
     def __init__(self, cluster, timeout):
         self.cluster, self.timeout, self.resets, self.is_jammed = cluster, timeout, [], False
         self.cluster.outsiders["w"].run("lockstep-witness", "add", "test", text=KEY).check_returncode()
+        os.makedirs(f"{cluster.shared}/witness/test", exist_ok=True)
         self.start_server()
         for name, node in cluster.nodes.items():
             Watchdog(node, f"{cluster.shared}/watchdog.{name}", timeout, functools.partial(self._reset, name))

@@ -2,10 +2,12 @@
 import contextlib
 import os
 import random
+import re
 import shutil
 import signal
 import tempfile
 import time
+from xml.etree import ElementTree
 
 import pytest
 
@@ -13,6 +15,7 @@ from harness import read_file, write_file
 from harness.lab import eventually
 from harness.leases import ADDRESS, ADDRESS6, CLIENTS, LeaseCluster
 from harness.network import both_ways
+from harness.witness import DIRECTORY_SETTINGS
 
 
 @pytest.fixture
@@ -152,12 +155,22 @@ def test_pulled_client_cable_moves_the_address_unless_all_have_lost_theirs(start
     cluster.network.set_cable("n1", False, CLIENTS)
     wait_for(cluster, "n2")
     wait_until_started_on(cluster, "n2")
+    outages = cluster.crm("history outages", "n2")
+    assert "failed on n1" in outages and outages.count("was down") == 1, outages
     cluster.network.set_cable("n2", False, CLIENTS)
     time.sleep(2)
     assert cluster.has_address("n2") and not cluster.has_address("n1")
     cluster.network.set_cable("n2", True, CLIENTS)
     wait_for(cluster, "n2")
     assert cluster.fenced() == []
+
+
+def test_nothing_promises_a_lease_that_cannot_take_effect(start):
+    cluster = start()
+    answer = cluster.crm("resource meta web-vip set lease 50ms 2>&1 || true")
+    assert "from 100ms to 5s" in answer, answer
+    cluster.crm("--wait maintenance on")
+    assert "none, because it is not managed" in cluster.status() and "after fencing" not in cluster.status()
 
 
 def test_status_says_why_an_address_waits_for_fencing(start):
@@ -167,6 +180,40 @@ def test_status_says_why_an_address_waits_for_fencing(start):
     cluster.lose_power("n1")
     wait_for(cluster, "n2")
     assert cluster.fenced() == ["n1"]
+
+
+def lease_attributes(cluster):
+    status = ElementTree.fromstring(cluster.nodes["n1"].run("cibadmin", "--query").stdout).find("status")
+    return {pair.get("id"): pair.get("value") for pair in status.iter("nvpair") if re.match("lockstep-(lease|successor)-", pair.get("name"))}
+
+
+@pytest.mark.parametrize("options", [{"has_witness": False}, {"witness_settings": DIRECTORY_SETTINGS}], ids=["none", "directory"])
+def test_move_in_a_pair_without_a_witness_server_writes_nothing_about_leases(start, options):
+    cluster = start(is_leased=False, **options)
+    eventually(lambda: "needs a witness server" in cluster.status(), "the reason")
+    before = lease_attributes(cluster)
+    cluster.move_to("n2")
+    assert "needs a witness server" in cluster.status()
+    assert lease_attributes(cluster) == before
+    assert not [name for name in before if "successor" in name]
+
+
+def test_witness_that_is_added_to_a_running_pair_gives_its_addresses_a_lease(start):
+    cluster = start()
+    original = cluster.nodes["n1"].run("cat", "/etc/corosync/corosync.conf").stdout
+
+    def reload(text):
+        for node in cluster.nodes.values():
+            node.run("tee", "/etc/corosync/corosync.conf", text=text).check_returncode()
+        cluster.nodes["n1"].run("corosync-cfgtool", "-R").check_returncode()
+
+    cluster.crm("--wait -F configure load update -",
+                text='primitive fence stonith:fence_lab params pcmk_host_list="n1 n2"\nproperty stonith-watchdog-timeout=0\n')
+    reload(re.sub(r"witness \{[^}]*\}", "", original))
+    eventually(lambda: "needs a witness server" in cluster.status(), "the reason")
+    cluster.move_to("n2")
+    reload(original)
+    cluster.wait_until_ready()
 
 
 def test_interface_that_takes_no_filter_and_resources_that_follow_rule_out_a_lease(start):

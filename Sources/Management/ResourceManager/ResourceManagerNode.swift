@@ -142,7 +142,7 @@ package struct ResourceManagerNode: Sendable {
         case .linksRead(let dead):
             perform(operations.links.linksRead(dead: dead, in: cluster))
             operations.leases.reconsider()
-        case .leasesChanged(let states): operations.leases.statesChanged(states)
+        case .leasesChanged(let report): perform(operations.leases.reported(report))
         case .resourceChanged(let event):
             guard operations.watched.triggersMonitor(event) else { break }
             report(.info, "running the monitor of \(event.resource) because \(event.reason)")

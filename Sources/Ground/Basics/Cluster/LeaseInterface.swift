@@ -80,3 +80,16 @@ package enum LeaseState: Sendable, Hashable {
 
     private static let standingInPrefix = "standing-in:"
 }
+
+/// What the leases of a node tell its resource manager.
+package struct LeaseReport: Sendable, Equatable {
+    /// The states of the leases that this node owns or holds, by resource.
+    package let states: [String: LeaseState]
+    /// Whether a successor could get a majority without the owner. Otherwise it is not worth naming one.
+    package let hasEnoughVoters: Bool
+
+    /// The default is what the resource manager assumes until the first report, so that a new DC keeps the successors.
+    package init(states: [String: LeaseState] = [:], hasEnoughVoters: Bool = true) {
+        (self.states, self.hasEnoughVoters) = (states, hasEnoughVoters)
+    }
+}

@@ -82,6 +82,11 @@ struct OptionCheck {
                 report(.error, "\(pair["name"] ?? "")=\"\(count)\": expected a number from 1 to 100", pair)
             } else if pair["name"] == "health-timeout", Duration(timeText: pair["value"] ?? "") == .zero {
                 report(.error, "health-timeout must be longer than 0", pair)
+            } else if pair["name"] == "lease", let value = pair["value"], let length = Duration(timeText: value),
+                case let limits = LeaseTerms.lengths, length != .zero, !limits.contains(length)
+            {
+                let range = "from \(limits.lowerBound.timeText) to \(limits.upperBound.timeText)"
+                report(.error, "\(quotedSetting("lease", value)): expected a time \(range), or 0", pair)
             }
             guard let name = pair["name"], ["health-check", "required-files"].contains(name), let value = pair["value"]
             else { continue }

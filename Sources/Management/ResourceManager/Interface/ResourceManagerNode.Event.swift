@@ -57,8 +57,8 @@ extension ResourceManagerNode {
         case unitsRead([String: UnitCondition])
         /// The addresses from `.watchLinks` whose link has no carrier, by resource.
         case linksRead(dead: [String: LinkLoss])
-        /// The states of the leases from `.planLeases` that this node owns or holds, by resource.
-        case leasesChanged([String: LeaseState])
+        /// What has become of the leases from `.planLeases`.
+        case leasesChanged(LeaseReport)
         /// The crashes and invariant violations of this node so far. It is repeated every few seconds.
         case defectsRead(NodeDefects)
         /// The daemon was asked to stop (SIGTERM or the service manager). Resources move away, and then

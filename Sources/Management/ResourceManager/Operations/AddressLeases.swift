@@ -10,22 +10,28 @@ import XMLTree
 /// - Source: docs/explanation/address-leases.md.
 struct AddressLeases: Sendable {
     private struct Entry {
+        let id: String
+        /// The name of the node attribute that has its state.
+        let attribute: String
         let candidate: LeaseCandidate
         let parameters: [String: String]
         /// Whether the cluster may move the address, as far as the configuration goes.
         let isMovable: Bool
         /// Whether this node may have the address, as far as the configuration goes.
         let isAllowed: Bool
-
-        var id: String { candidate.primitive.id }
     }
 
-    /// What a plan is made of, apart from this type's own state.
+    /// What a plan is made of, apart from this type's own state. Most results of agents change nothing in it.
     private struct Basis: Equatable {
-        let version: CIBVersion
+        /// It counts only while this node stands in, because the histories of the addresses matter then.
+        let version: CIBVersion?
         let oldMembers: [NodeID]
         let members: [NodeID]
-        let holdings: Holdings
+        let attributes: [RecordedAttributes?]
+        let hasJoined: Bool
+        /// The services of the addresses that work on this node.
+        let serving: Set<String>
+        let down: [NodeID]
         let phase: NodeLifecycle.Phase
         let witness: WitnessStanding?
         let isSettled: Bool
@@ -38,7 +44,10 @@ struct AddressLeases: Sendable {
     private static let handBackDelay = Duration.seconds(1)
 
     private var entries: [Entry] = []
+    private var servers: Set<String> = []
+    private var isStandingIn = false
     private var states: [String: LeaseState] = [:]
+    private var hasEnoughVoters = LeaseReport().hasEnoughVoters
     private var basis: Basis?
     private var plan = LeasePlan()
     /// Since when the cluster has known of a stand-in here, and has not planned to move the address to it.
@@ -51,17 +60,26 @@ struct AddressLeases: Sendable {
 
     mutating func configurationChanged(in cluster: ClusterView) {
         let (reader, node) = (cluster.reader, cluster.settings.nodeName)
-        entries = reader.leaseCandidates.filter { $0.obstacle == nil }.map { candidate in
+        let candidates = reader.leaseCandidates.filter { $0.obstacle == nil }
+        let isInMaintenance = !candidates.isEmpty && reader.isInMaintenance(node: node)
+        entries = candidates.map { candidate in
             let primitive = candidate.primitive
             let pairs = reader.parameters(of: primitive, on: reader.usesRules(primitive) ? node : nil)
             return Entry(
-                candidate: candidate, parameters: Dictionary(pairs.map { ($0.name, $0.value) }) { $1 },
-                isMovable: primitive.isManaged && !reader.isInMaintenance(node: node), isAllowed: !primitive.isDisabled)
+                id: primitive.id, attribute: LeaseState.attributePrefix + primitive.id, candidate: candidate,
+                parameters: Dictionary(pairs.map { ($0.name, $0.value) }) { $1 },
+                isMovable: primitive.isManaged && !isInMaintenance, isAllowed: !primitive.isDisabled)
         }
-        basis = nil
+        (servers, basis) = (Set(entries.flatMap(\.candidate.servers)), nil)
     }
 
-    mutating func statesChanged(_ states: [String: LeaseState]) { (self.states, basis) = (states, nil) }
+    mutating func reported(_ report: LeaseReport) -> [ComponentEffect] {
+        let changesSuccessors = report.hasEnoughVoters != hasEnoughVoters
+        (states, hasEnoughVoters, basis) = (report.states, report.hasEnoughVoters, nil)
+        isStandingIn = states.values.contains { if case .standingIn = $0 { true } else { false } }
+        let reason = "the voters on leased addresses have changed"
+        return changesSuccessors ? [.controller(.reconsider(reason: reason, isUrgent: false))] : []
+    }
 
     /// Call this when the carrier of a link has changed, or the timer has fired.
     mutating func reconsider() { basis = nil }
@@ -70,14 +88,21 @@ struct AddressLeases: Sendable {
     mutating func update(isIdle: Bool, links: ServiceLinks, oldMembers: [NodeID], in cluster: ClusterView)
         -> [ComponentEffect]
     {
+        let (members, document) = (cluster.members.map(\.node), cluster.document)
         let present = Basis(
-            version: cluster.document.version, oldMembers: oldMembers, members: cluster.members.map(\.node),
-            holdings: cluster.holdings,
+            version: isStandingIn ? document.version : nil, oldMembers: oldMembers, members: members,
+            attributes: members.map { document.nodeState(of: $0)?.attributes },
+            hasJoined: document.nodeState(of: cluster.settings.node)?.join == .member,
+            serving: hasEnoughVoters ? servers.filter { runs($0, in: cluster) } : [],
+            down: cluster.settings.nodes.filter { isDown($0, in: cluster) }.map(\.id),
             phase: cluster.phase, witness: cluster.witness, isSettled: cluster.isSettled, isIdle: isIdle)
         guard present != basis else { return [] }
         basis = present
-        var effects = updateAttributes(in: cluster)
+        var effects = updateAttributes(isIdle: isIdle, in: cluster)
         var new = LeasePlan()
+        let successors = successors(in: cluster)
+        // A node that leaves, or that has lost at the witness, soon counts as down. It must resign before that.
+        let isStaying = cluster.phase == .running && cluster.witness != .lost
         for entry in entries {
             let isUnwanted = isIdle && isUnwantedStandIn(entry, in: cluster)
             if isUnwanted, unwantedSince[entry.id] == nil {
@@ -88,13 +113,15 @@ struct AddressLeases: Sendable {
             var terms = LeaseTerms()
             terms.length = entry.candidate.length
             terms.hasCarrier = links.hasCarrier(entry.id)
-            terms.successor = successor(of: entry, in: cluster).flatMap { oldMembers.contains($0) ? nil : $0 }
-            terms.isWilling = !handsBack && canServe(entry, in: cluster)
+            if entry.isMovable, entry.isAllowed, let successor = successors[entry.id], !oldMembers.contains(successor) {
+                terms.successor = successor
+            }
+            terms.isWilling =
+                !handsBack && entry.isAllowed && isStaying
+                && entry.candidate.servers.allSatisfy(present.serving.contains)
             new.addresses.append(.init(resource: entry.id, parameters: entry.parameters, terms: terms))
         }
-        if !entries.isEmpty {
-            new.harmless = Set(oldMembers + cluster.settings.nodes.filter { isDown($0, in: cluster) }.map(\.id))
-        }
+        if !entries.isEmpty { new.harmless = Set(oldMembers + present.down) }
         if new != plan { effects.insert(.emit(.planLeases(new)), at: 0) }
         plan = new
         return effects
@@ -102,28 +129,33 @@ struct AddressLeases: Sendable {
 
     // MARK: - Terms
 
-    private func successor(of entry: Entry, in cluster: ClusterView) -> NodeID? {
-        guard entry.isMovable, entry.isAllowed, cluster.phase == .running else { return nil }
-        return cluster.members.map(\.node).first {
-            $0 != cluster.settings.node && cluster.attribute(LeaseState.successorPrefix + entry.id, of: $0) != nil
+    /// Returns the other member that the DC has named for each address.
+    private func successors(in cluster: ClusterView) -> [String: NodeID] {
+        guard cluster.phase == .running else { return [:] }
+        var found: [String: NodeID] = [:]
+        for node in cluster.members.map(\.node).reversed() where node != cluster.settings.node {
+            let named = cluster.document.nodeState(of: node)?.attributes(withPrefix: LeaseState.successorPrefix) ?? [:]
+            for name in named.keys {
+                found[String(decoding: name.utf8.dropFirst(LeaseState.successorPrefix.utf8.count), as: UTF8.self)] =
+                    node
+            }
         }
+        return found
     }
 
-    /// A node that leaves, or that has lost at the witness, soon counts as down. It must resign before that.
-    private func canServe(_ entry: Entry, in cluster: ClusterView) -> Bool {
-        guard entry.isAllowed, cluster.phase == .running, cluster.witness != .lost else { return false }
-        return entry.candidate.servers.allSatisfy { server in
-            guard let history = cluster.document.history(of: server, on: cluster.settings.node)?.operations else {
-                return false
-            }
-            return history.isStarted && history.unrecoveredFailure == nil
+    private func runs(_ server: String, in cluster: ClusterView) -> Bool {
+        guard let history = cluster.document.history(of: server, on: cluster.settings.node)?.operations else {
+            return false
         }
+        return history.isStarted && history.unrecoveredFailure == nil
     }
 
     /// Returns whether this node stands in although the owner is back with a working link, or there is no owner.
     private func isUnwantedStandIn(_ entry: Entry, in cluster: ClusterView) -> Bool {
-        let own = cluster.attribute(LeaseState.attributePrefix + entry.id, of: cluster.settings.node)
-        guard LeaseState.isStandingIn(own), own == states[entry.id]?.text, cluster.isSettled else { return false }
+        guard case .standingIn = states[entry.id], cluster.isSettled,
+            cluster.attribute(entry.attribute, of: cluster.settings.node)
+                == states[entry.id]?.text
+        else { return false }
         return cluster.settings.nodes.allSatisfy { node in
             guard cluster.document.history(of: entry.id, on: node.id)?.operations.mayBeActive == true else {
                 return true
@@ -146,13 +178,18 @@ struct AddressLeases: Sendable {
     // MARK: - Attributes
 
     /// Corrects this node's attributes, which the DC erases when the node joins.
-    private mutating func updateAttributes(in cluster: ClusterView) -> [ComponentEffect] {
+    private mutating func updateAttributes(isIdle: Bool, in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isSettled, cluster.phase == .running,
             let state = cluster.document.nodeState(of: cluster.settings.node), state.join == .member
         else { return [] }
         var wanted: [String: String] = [:]
-        for entry in entries { wanted[LeaseState.attributePrefix + entry.id] = states[entry.id]?.text }
+        for entry in entries {
+            // The status reads only the owner's attribute, and deleting one during a move would delay the other addresses.
+            let former = isIdle ? nil : submitted[entry.attribute].flatMap { LeaseState.isStandingIn($0) ? nil : $0 }
+            wanted[entry.attribute] = states[entry.id]?.text ?? former
+        }
         let present = state.attributes(withPrefix: LeaseState.attributePrefix)
+        guard wanted != present || wanted != submitted else { return [] }
         let changed = Set(wanted.keys).union(present.keys).union(submitted.keys).filter {
             wanted[$0] != present[$0] || wanted[$0] != submitted[$0]
         }
@@ -171,6 +208,7 @@ struct AddressLeases: Sendable {
     /// - Parameter successors: Node names by resource.
     func name(_ successors: [String: String], in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isSettledDC else { return [] }
+        let successors = hasEnoughVoters ? successors : [:]
         return cluster.members.compactMap { member in
             guard let state = cluster.document.nodeState(of: member.node) else { return nil }
             let name = cluster.name(of: member.node)

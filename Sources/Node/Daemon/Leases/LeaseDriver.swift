@@ -24,8 +24,8 @@ final class LeaseDriver {
         let addresses: AddressGuard
         let witnessKeyFile: String
         let finished: @Sendable (AgentRun, AgentOutcome) -> Void
-        /// Gets the states by resource, whenever one has changed.
-        let report: @Sendable ([String: LeaseState]) -> Void
+        /// Gets each report that differs from the one before.
+        let report: @Sendable (LeaseReport) -> Void
     }
 
     /// How often the filter is checked, in case a network manager has removed it or an interface has appeared.
@@ -51,7 +51,7 @@ final class LeaseDriver {
     private var timer: (id: TimerID, due: Instant)?
     private var outbox: [LeaseVoter: [LeasePacket.Item]] = [:]
     private var isFlushDue = false
-    private var reported: [String: LeaseState] = [:]
+    private var reported = LeaseReport()
     private var isClosed = false
     private lazy var installations = loop.makeMailbox { [unowned self] (problem: String?) in
         guard problem != filterProblem else { return }
@@ -211,15 +211,19 @@ final class LeaseDriver {
         let (now, obstacle) = (Instant.sinceBoot(), obstacle)
         arm(at: now)
         var states: [String: LeaseState] = [:]
+        // Without enough voters, all nodes give the same reason, so that a move changes no attribute.
+        let lasting = voters.canSpareOne ? nil : obstacle.map(LeaseState.unprotected)
         for entry in leases.values {
-            if let resource = entry.plan?.resource { states[resource] = entry.state(at: now, obstacle: obstacle) }
+            guard let resource = entry.plan?.resource else { continue }
+            states[resource] = entry.state(at: now, obstacle: obstacle) ?? lasting
         }
-        guard states != reported else { return }
-        for (resource, state) in states where (state == .silent) != (reported[resource] == .silent) {
+        let report = LeaseReport(states: states, hasEnoughVoters: voters.canSpareOne)
+        guard report != reported else { return }
+        for (resource, state) in states where (state == .silent) != (reported.states[resource] == .silent) {
             log.warning("the lease of \(resource) " + (state == .silent ? "has run out" : "has been renewed"))
         }
-        surroundings.report(states)
-        reported = states
+        surroundings.report(report)
+        reported = report
     }
 
     private func witnessLink() -> WitnessLeaseLink? {

@@ -30,7 +30,7 @@ final class ManagerDriver {
         case defectsRead(NodeDefects)
         case unitsRead([String: UnitCondition])
         case linksRead(dead: [String: LinkLoss])
-        case leasesChanged([String: LeaseState])
+        case leasesChanged(LeaseReport)
         case secretsRead([Secret])
         case remoteConnection(RemoteSocketEvent)
         case client(RequestID, ClientRequest, by: ClientIdentity)
@@ -150,7 +150,7 @@ final class ManagerDriver {
         case .bootSettingRead(let isEnabled): process(.bootSettingRead(isEnabled: isEnabled))
         case .unitsRead(let conditions): process(.unitsRead(conditions))
         case .linksRead(let dead): process(.linksRead(dead: dead))
-        case .leasesChanged(let states): process(.leasesChanged(states))
+        case .leasesChanged(let report): process(.leasesChanged(report))
         case .defectsRead(let defects): process(.defectsRead(defects))
         case .secretsRead(let secrets): process(.secretsRead(secrets))
         case .remoteConnection(let change): process(.remoteConnectionChanged(change))
@@ -292,9 +292,8 @@ final class ManagerDriver {
             return leases(.plan(plan))
         }
         let state = LeaseState.unprotected("Corosync carries the cluster's messages")
-        loop.schedule(after: .zero) { [unowned self] in
-            process(.leasesChanged(Dictionary(plan.addresses.map { ($0.resource, state) }) { $1 }))
-        }
+        let report = LeaseReport(states: Dictionary(plan.addresses.map { ($0.resource, state) }) { $1 })
+        loop.schedule(after: .zero) { [unowned self] in process(.leasesChanged(report)) }
     }
 
     private func send(_ request: MessagingRequest) {

@@ -23,6 +23,9 @@ package func leaseLines(_ present: ClusterSnapshot) -> [String] {
             return (address, "\(standIn) has taken over the lease" + (owner.map { " from \($0)" } ?? ""))
         }
         guard let owner, online.contains(owner) else { return nil }
+        guard candidate.primitive.isManaged, !reader.isInMaintenance(node: owner) else {
+            return (address, "none, because it is not managed")
+        }
         let successor = online.first { $0 != owner && attribute(LeaseState.successorPrefix, on: $0) != nil }
         let state =
             candidate.obstacle ?? attribute(LeaseState.attributePrefix, on: owner) ?? "\(owner) has reported no lease"
