@@ -250,7 +250,7 @@ unit-slow: | $(RESULTS) ## run the model checks and other slow tests, after `mak
 	@$(BIN)/lockstep-witness-model small quick-rules small-leases lease-assumptions
 
 simulate: ## simulate SEEDS clusters (300), plus the regression seeds
-	@nice $(BIN)/lockstep-simulator --self-tests
+	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --self-tests
 	@nice $(BIN)/lockstep-simulator --merges
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) --seed-file Tests/simulator/seeds.txt
 	@nice $(BIN)/lockstep-simulator --jobs $(JOBS) $(call seeds,$(SEEDS)) --hard

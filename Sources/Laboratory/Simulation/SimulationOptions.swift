@@ -38,6 +38,11 @@ package struct SimulationOptions: Sendable {
     /// Whether a random operator gives every kind of command in the `cluster` scope (see `RandomOperator`). Such a run is
     /// never mild, and its kind of fencing is chosen from the seed unless another option selects one.
     package var hasOperator = false
+    /// The operator's commands, and the ways in which agents are wrong. If `nil`, the seed selects them.
+    var operatorCommands: [OperatorCommand]?
+    var wrongAgentKinds: [WrongAgents.Kind]?
+    /// Whether the operator's resources are guests with a `migration-limit`. If `false`, the seed decides.
+    var limitsMigrations = false
     /// Whether the nodes run the real kronosnet protocol; see `SimulatedTransport`. It does not apply with an operator.
     package var runsTransport = false
     /// Whether the only faults in the `cluster` scope are those of `BrokenNetworkScenario`, among 3 to 9 nodes by

@@ -2,6 +2,7 @@ internal import APIMessages
 internal import Agents
 internal import Basics
 internal import CIB
+internal import CIBReading
 internal import Incidents
 internal import JSONText
 internal import ResourceManager
@@ -71,6 +72,13 @@ final class OutageChecker {
     /// Notes an agent's wrong answer. Only a client could tell that from a short interruption.
     func agentWasWrong(about resource: String) {
         if interruptions[resource]?.end != nil { interruptions[resource] = (cluster.now, cluster.now) }
+    }
+
+    /// Notes that a monitor has found the resource working. No event says so if it has failed before.
+    func monitorPassed(_ resource: String, on node: Int) {
+        guard let failure = failures[node]?[resource], !failure.hasSuffix("_0") else { return }
+        failures[node]?[resource] = nil
+        lookAtServices()
     }
 
     private func lookAtServices() {
@@ -156,23 +164,22 @@ final class OutageChecker {
                 isExcused = true
             }
         }
-        // guarantees.md: a resource whose agent could not be run keeps its last known state while no monitor works.
-        root.child("status")?.forEachDescendant { history in
-            guard history.name == "lrm_resource", history.id == resource else { return }
-            let blocked = history.children.filter {
-                ["started", "promoted"].contains($0["hold"])
-                    && $0["op-status"] == String(ExecutionStatus.notInstalled.rawValue)
-            }
-            let isMonitored = history.children.contains {
-                $0.id?.hasPrefix("\(resource)_monitor_") == true && $0["op-status"] == "0"
-            }
-            if blocked.contains(where: { $0.id == "\(resource)_last_0" || !isMonitored }) { isExcused = true }
-        }
+        if cluster.nodes.indices.contains(where: { lacksAgent(resource, on: $0) }) { return false }
         definition.forEachDescendant {
             if $0["name"] == "is-managed" && $0["value"] == "false" { isExcused = true }
             if $0["name"] == "target-role" && ["Stopped", "Unpromoted"].contains($0["value"]) { isExcused = true }
         }
         return !isExcused
+    }
+
+    /// guarantees.md: a resource keeps its last known state while its agent cannot be run. If an action has failed for that
+    /// reason, it does so until a cleanup.
+    private func lacksAgent(_ resource: String, on node: Int) -> Bool {
+        guard let document = cluster.nodes[0].manager?.core.document,
+            let history = document.history(of: resource, onNode: cluster.nodes[node].id.description)?.operations,
+            let failure = history.last(where: { $0.status == .notInstalled && $0.isKnownToRun })
+        else { return false }
+        return failure.name != "monitor" || cluster.wrongAgents.answer(of: resource, on: node, at: cluster.now) != nil
     }
 
     /// Returns what a node's present daemon has recorded.

@@ -97,7 +97,7 @@ final class SimulatedCluster {
         evidenceGenerator = SeededGenerator(seed: options.seed ^ 0x6576_6964)
         faultInjection = FaultInjection(isDisabled: options.scope != .messaging, &adversary)
         site = options.hasOperator ? OperatedSite(options) : nil
-        wrongAgents = WrongAgents(seed: options.seed)
+        wrongAgents = WrongAgents(seed: options.seed, kinds: options.wrongAgentKinds)
         let isHard = options.scope == .cluster && !options.isMild
         faultProfile =
             options.hasOperator
@@ -309,7 +309,10 @@ final class SimulatedCluster {
         case .busyOperatorActs(let number): actAsBusyOperator(number)
         case .hostileUserActs(let users): act(as: users)
         case .powerSwitched(let action, let target, let node, let incarnation, let powerCycle, let targetView):
-            if nodes[node].machine.powerCycle == powerCycle {
+            let isAwaited = nodes[node].manager?.runsFenceAgent
+            let wasTerminated =
+                options.hasSlowFenceDevice && nodes[node].incarnation == incarnation && isAwaited == false
+            if nodes[node].machine.powerCycle == powerCycle, !wasTerminated {
                 switchPower(action, target, by: node, incarnation: incarnation, targetView)
             } else if options.hasSlowFenceDevice {
                 finishOrphanedOrder(action, target, by: node, incarnation: incarnation, targetView)

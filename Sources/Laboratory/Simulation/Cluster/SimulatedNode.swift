@@ -53,6 +53,8 @@ final class SimulatedNode {
     /// The node ID and process ID of the resource manager that most recently ran on this node.
     var lastMember: GroupMember?
     var machine = MachineState()
+    /// The resource manager that has last switched the node's access to the storage.
+    var fencedBy: GroupMember?
     /// The CIB stored on disk.
     var storedDocument: CIBDocument?
     var storedLineage = CIBLineage.none

@@ -43,8 +43,8 @@ struct OperatedSite {
         failureTimeout = generator.pick([nil, "1s", "5s"])
         longestAction = generator.pick([6, 6, 6, 15])
         clockErrors = generator.chance(0.3) ? (0..<3).map { _ in generator.pick([0, -8, -360, 7200]) } : [0]
-        hasGuests = generator.chance(0.35)
-        limitsMigrations = hasGuests && generator.chance(0.5)
+        hasGuests = options.limitsMigrations || generator.chance(0.35)
+        limitsMigrations = options.limitsMigrations || (hasGuests && generator.chance(0.5))
     }
 
     func clockError(of node: Int) -> Int64 { clockErrors[node % clockErrors.count] }

@@ -1,6 +1,7 @@
 internal import APIMessages
 internal import Basics
 internal import CIB
+internal import CIBReading
 internal import CorosyncConf
 internal import ResourceManager
 internal import XMLTree
@@ -59,6 +60,7 @@ struct OperatorRepair {
     private func repairHosts() -> Bool {
         hosts.repair()
         procedures.pushNewestFile()
+        for node in cluster.nodes.indices where isCutOffUnnoticed(node) { cluster.powerOff(node) }
         let stopped = cluster.nodes.indices.filter { !cluster.nodes[$0].isUp && cluster.nodes[$0].file != nil }
         for node in stopped {
             // The daemon's error says to confirm that the host which ran as this node is down.
@@ -71,6 +73,15 @@ struct OperatorRepair {
             cluster.start(node)
         }
         return stopped.isEmpty
+    }
+
+    /// guarantees.md: if the daemons that knew of a storage fencing have crashed, the node stays cut off until it is rebooted.
+    private func isCutOffUnnoticed(_ node: Int) -> Bool {
+        let host = cluster.nodes[node]
+        guard !host.machine.hasStorage, let core = host.manager?.core else { return false }
+        return core.document.recordedNodes.first { $0.nodeID == host.id }?.attributes["#node-unfenced"] != nil
+            && host.manager?.followsCrash == true
+            && !cluster.nodes.contains { $0.lastMember == host.fencedBy }
     }
 
     /// Lets a removed host join again, or sets up the witness. Returns whether there was nothing left to do.

@@ -36,7 +36,7 @@ final class RandomOperator {
         truth = TruthChecker(cluster)
         var generator = SeededGenerator(seed: cluster.options.seed ^ 0x6F70_6572)
         let subjects = generator.shuffled(OperatorCommand.subjects).prefix(3 + generator.below(6))
-        commands = subjects.flatMap { [generator.pick($0), generator.pick($0)] }
+        commands = cluster.options.operatorCommands ?? subjects.flatMap { [generator.pick($0), generator.pick($0)] }
         longestPause = generator.pick([1, 2, 3])
         self.generator = generator
     }

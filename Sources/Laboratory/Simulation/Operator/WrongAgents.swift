@@ -33,9 +33,9 @@ struct WrongAgents {
     private var generator: SeededGenerator
     private var breakages: [Place: (answer: AgentOutcome.Ending, until: Instant)] = [:]
 
-    init(seed: UInt64) {
+    init(seed: UInt64, kinds: [Kind]?) {
         var generator = SeededGenerator(seed: seed ^ 0x7772_6F6E)
-        kinds = generator.chance(0.5) ? Kind.allCases.filter { _ in generator.chance(0.5) } : []
+        self.kinds = kinds ?? (generator.chance(0.5) ? Kind.allCases.filter { _ in generator.chance(0.5) } : [])
         self.generator = generator
     }
 

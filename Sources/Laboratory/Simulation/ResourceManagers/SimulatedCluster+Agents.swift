@@ -239,6 +239,7 @@ extension SimulatedCluster {
         case .operation(MachineState.replicated, let name, _, _): return finishForClone(name, on: node)
         case .operation(let resource, "monitor", let parameter, _):
             let isActive = nodes[node].machine.parameters[resource]?.contains(parameter) == true
+            if isActive { randomOperator?.outageChecker.monitorPassed(resource, on: node) }
             if !isActive { activityChecker.foundInactive(resource, on: nodes[node].id) }
             return AgentOutcome(.exited(isActive ? 0 : 7))
         case .operation(let resource, "migrate_from", let parameter, _):
@@ -303,7 +304,10 @@ extension SimulatedCluster {
         outcome.fencingCount += 1
         trace(node, "fences \(name(victim)): \(action)")
         if options.selfTest == .fenceNothing { return }
-        if site?.fencesStorageOnly == true { return nodes[victim].machine.switchStorage(isOn: action == "on") }
+        if site?.fencesStorageOnly == true {
+            nodes[victim].fencedBy = nodes[node].lastMember
+            return nodes[victim].machine.switchStorage(isOn: action == "on")
+        }
         if action != "on" {
             randomOperator?.hosts.powerOffOriginals(of: victim)
             // If the target has rejoined before a slow device acts, the other nodes see a new failure.
@@ -331,7 +335,7 @@ extension SimulatedCluster {
         schedule(.machineStarts(node: victim), after: absence)
     }
 
-    /// A slow device carries out its order even if the node that gave it has lost power since. The simulated pairs have
+    /// A slow device carries out its order even if its agent was terminated, or has lost power. The simulated pairs have
     /// no sufficient head start, so that can leave both nodes off, until an administrator powers them on.
     func finishOrphanedOrder(
         _ action: String, _ victim: Int, by node: Int, incarnation: UInt32, _ targetView: AgentTask.TargetView

@@ -52,7 +52,9 @@ extension SimulatedCluster {
         settings.restartWait = token * 22 / 10
         nodes[node].machine.actions.note(.remember(.daemon, "crash-daemon.txt"))
         nodes[node].lastMember = member
-        nodes[node].manager = SimulatedManager(core: ResourceManagerNode(settings: settings), member: member)
+        nodes[node].manager = SimulatedManager(
+            core: ResourceManagerNode(settings: settings), member: member,
+            followsCrash: settings.inheritance.crashReport != nil)
         feed(node, .clientConnected(processID: member.processID))
         feedManager(
             node,

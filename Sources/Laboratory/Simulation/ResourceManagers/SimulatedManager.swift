@@ -7,6 +7,7 @@ internal import ResourceManager
 struct SimulatedManager {
     var core: ResourceManagerNode
     let member: GroupMember
+    let followsCrash: Bool
     /// The resource of each start or stop.
     var startsAndStops: [AgentRun: String] = [:]
     /// A unique number for each running timer, which changes whenever the timer is restarted. An expiry event with a
@@ -21,6 +22,8 @@ struct SimulatedManager {
     var wantedSchedule: ScheduleID?
     /// For each node, the daemon process that this resource manager last saw there as a group member.
     var met: [NodeID: GroupMember] = [:]
+
+    var runsFenceAgent: Bool { openRuns.contains { if case .fencer = $0 { true } else { false } } }
 }
 
 /// The power state and active resources of a node, which are independent of whether its daemon is running.

@@ -28,16 +28,18 @@ struct DefectSearch: Sendable {
     /// The kind of simulation into which a defect is introduced.
     enum Setting {
         case shortMessaging, messaging, wideArea, cluster, hardPair, watchdog, watchdogAndDevice, witness, ais
-        case brokenNetwork, randomOperator, longOperator
+        case brokenNetwork, randomOperator
+        /// These make frequent what a random operator does too rarely for a short search.
+        case deletions, brokenAgents, evacuations
 
         /// A checker that needs more seeds than this has become too insensitive.
         fileprivate var seedCount: UInt64 {
             switch self {
             case .wideArea: 1
-            case .cluster: 20
+            case .cluster, .deletions, .brokenAgents, .evacuations: 20
             case .shortMessaging, .hardPair: 40
             case .watchdog, .watchdogAndDevice, .witness, .ais, .brokenNetwork, .randomOperator: 100
-            case .messaging, .longOperator: 600
+            case .messaging: 600
             }
         }
 
@@ -56,7 +58,15 @@ struct DefectSearch: Sendable {
             case .ais: run.usesAIS = true
             case .brokenNetwork: run.hasBrokenNetwork = true
             case .randomOperator: (run.hasOperator, run.faultTime) = (true, .seconds(1))
-            case .longOperator: run.hasOperator = true
+            case .deletions:
+                (run.hasOperator, run.resourceCounts) = (true, 2...2)
+                (run.operatorCommands, run.wrongAgentKinds) = ([.configureDelete, .configureRename], [.slowStops])
+            case .brokenAgents:
+                run.hasOperator = true
+                (run.operatorCommands, run.wrongAgentKinds) = ([.resourceRefresh], [.vanishing, .rejecting])
+            case .evacuations:
+                (run.hasOperator, run.resourceCounts, run.limitsMigrations) = (true, 4...4, true)
+                (run.operatorCommands, run.wrongAgentKinds) = ([.nodeStandby], [])
             }
             return run
         }
@@ -77,18 +87,18 @@ struct DefectSearch: Sendable {
         Self(.shortenRing, fails: .virtualSynchrony, in: .shortMessaging),
         Self(.skipTransitional, fails: .configurationChanges, in: .shortMessaging),
         Self(.hideMember, fails: .membership, in: .shortMessaging),
-        Self(.promiseSafety, fails: .safeDelivery, in: .messaging, from: 441),
+        Self(.promiseSafety, fails: .safeDelivery, in: .messaging, from: 467),
         Self(.suspendNode, fails: .noFalseAlarm, in: .wideArea),
         Self(.neverRelay, fails: .brokenPathsAreBridged, in: .brokenNetwork),
-        Self(.ignoreMatrix, fails: .majorityKeepsRing, in: .brokenNetwork),
+        Self(.ignoreMatrix, fails: .majorityKeepsRing, in: .brokenNetwork, from: 9),
         Self(.fenceNothing, fails: .oneActive, .fencingFirst, in: .cluster),
         Self(.forgetDocuments, fails: .durability, in: .cluster),
         Self(.deafenManager, fails: .equalReplicas, .convergence, in: .cluster),
         Self(.ignoreStops, fails: .truth, in: .randomOperator),
-        Self(.hideFacts, fails: .samePlan, in: .randomOperator, from: 30),
-        Self(.trustAgents, fails: .restraint, in: .randomOperator, from: 84),
-        Self(.trustAgents, fails: .stoppedAsDefined, in: .longOperator, from: 29),
-        Self(.hideMigrationLimit, fails: .actionLimits, in: .longOperator),
+        Self(.hideFacts, fails: .samePlan, in: .deletions),
+        Self(.trustAgents, fails: .restraint, in: .brokenAgents),
+        Self(.trustAgents, fails: .stoppedAsDefined, in: .deletions),
+        Self(.hideMigrationLimit, fails: .actionLimits, in: .evacuations),
         Self(.hideOutages, fails: .trueOutages, in: .randomOperator),
         Self(.waitForDisk, fails: .recoveryWithoutDisk, in: .cluster),
         Self(.restartLate, fails: .harmlessCrash, in: .cluster),

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Basics
 internal import Linux
-internal import Synchronization
 
 /// The entry point of `lockstep-simulator`. It runs seeds on several threads and reports violations.
 package enum SimulatorTool {
@@ -13,7 +12,7 @@ package enum SimulatorTool {
             return SimulatorArguments.exitCode(for: error).isSuccess ? 0 : 2
         }
         if parsed.exploresMerges { return await exploreMerges() }
-        if parsed.runsSelfTests { return runSelfTests() }
+        if parsed.runsSelfTests { return await SelfTests.run(jobCount: parsed.jobCount) }
         let work: [SimulationOptions]?
         do { work = try listedRuns(parsed) } catch {
             print("lockstep-simulator: \(error)")
@@ -23,21 +22,6 @@ package enum SimulatorTool {
         let summary = await runAll(parsed, listed: work)
         print(summary.text(elapsed: ContinuousClock.now - start))
         return summary.failedSeeds.isEmpty ? 0 : 1
-    }
-
-    private static func runSelfTests() -> Int32 {
-        var missedCount = 0
-        func report(_ defect: String, isDetected: Bool) {
-            print("\(isDetected ? "detected" : "FAILED to detect"): \(defect)")
-            if !isDetected { missedCount += 1 }
-        }
-        for search in DefectSearch.all {
-            let seed = search.detectingSeed()
-            let details = search.checks.map(\.rawValue).joined(separator: " or ") + (seed.map { ", seed \($0)" } ?? "")
-            report("\(search.defect.rawValue) (\(details))", isDetected: seed != nil)
-        }
-        for model in DefectiveMergeModel.all { report(model.defect, isDetected: model.isDetected()) }
-        return missedCount == 0 ? 0 : 1
     }
 
     private static func exploreMerges() async -> Int32 {
@@ -151,18 +135,5 @@ package enum SimulatorTool {
         }
         lines.append("seed \(outcome.seed): replay with: \(command) --trace")
         return lines
-    }
-}
-
-/// Distributes the indices of the runs among the threads.
-private final class IndexDispenser: Sendable {
-    private let upcoming = Atomic<UInt64>(0)
-    private let count: UInt64
-
-    init(_ count: UInt64) { self.count = count }
-
-    func next() -> UInt64? {
-        let place = upcoming.wrappingAdd(1, ordering: .relaxed).oldValue
-        return place < count ? place : nil
     }
 }
