@@ -1,2 +1,2 @@
 /// Lockstep's release number. This is its only source: the packages take it from `lockstep --version`.
-package let lockstepVersion = "1.2.0-dev"
+package let lockstepVersion = "1.2.0"
