@@ -8,9 +8,7 @@ package func schedule(_ input: SchedulerInput) -> SchedulerOutput {
     var shared = SharedPhaseState(input)
     let cluster: ClusterState = readCluster(input, &shared)
     let constraints: ConstraintSet = readConstraints(cluster, &shared)
-    let requiredPlan: ActionPlan = planRequiredActions(cluster, constraints, &shared)
-    let placement: Placement = place(cluster, constraints, &shared)
-    let plan: ActionPlan = planActions(cluster, placement, requiredPlan, &shared)
+    let plan: ActionPlan = placeAndPlan(cluster, constraints, &shared)
     var graph: TransitionGraph = buildGraph(cluster, plan, &shared)
     graph.allowTimeoutsOfFormerAgents(cluster)
     let ordered: TransitionGraph = addSafetyOrderings(to: graph, cluster, plan)
@@ -27,10 +25,19 @@ package func readClusterStatus(_ input: SchedulerInput) -> ClusterStatus {
 package func findUnfenceableNodes(_ input: SchedulerInput) -> [String] {
     var shared = SharedPhaseState(input)
     let cluster: ClusterState = readCluster(input, &shared)
-    let placement: Placement = readConstraints(cluster, &shared).initialPlacement
+    let constraints: ConstraintSet = readConstraints(cluster, &shared)
+    let placement: Placement = constraints.initialPlacement
     // The later phases make only offline and remote nodes unclean.
     let isHealthy: Bool = cluster.nodeOrder.allSatisfy {
         !cluster.nodes[$0].isRemoteKind && placement[$0].flags.intersection([.online, .unclean]) == .online
     }
-    return isHealthy ? [] : schedule(input).unfenceable
+    return isHealthy ? [] : placeAndPlan(cluster, constraints, &shared).unfenceable.map { cluster.nodes[$0].name }
+}
+
+private func placeAndPlan(_ cluster: ClusterState, _ constraints: ConstraintSet, _ shared: inout SharedPhaseState)
+    -> ActionPlan
+{
+    let requiredPlan: ActionPlan = planRequiredActions(cluster, constraints, &shared)
+    let placement: Placement = place(cluster, constraints, &shared)
+    return planActions(cluster, placement, requiredPlan, &shared)
 }
