@@ -45,9 +45,9 @@ struct AddressLeases: Sendable {
 
     private var entries: [Entry] = []
     private var servers: Set<String> = []
+    private var report = LeaseReport()
+    /// It follows from `report`, but every event asks for it.
     private var isStandingIn = false
-    private var states: [String: LeaseState] = [:]
-    private var hasEnoughVoters = LeaseReport().hasEnoughVoters
     private var basis: Basis?
     private var plan = LeasePlan()
     /// Since when the cluster has known of a stand-in here, and has not planned to move the address to it.
@@ -73,11 +73,11 @@ struct AddressLeases: Sendable {
         (servers, basis) = (Set(entries.flatMap(\.candidate.servers)), nil)
     }
 
-    mutating func reported(_ report: LeaseReport) -> [ComponentEffect] {
-        let changesSuccessors = report.hasEnoughVoters != hasEnoughVoters
-        (states, hasEnoughVoters, basis) = (report.states, report.hasEnoughVoters, nil)
-        isStandingIn = states.values.contains { if case .standingIn = $0 { true } else { false } }
-        let reason = "the voters on leased addresses have changed"
+    mutating func reported(_ new: LeaseReport) -> [ComponentEffect] {
+        let changesSuccessors = new.hasEnoughVoters != report.hasEnoughVoters
+        (report, basis) = (new, nil)
+        isStandingIn = new.states.values.contains { if case .standingIn = $0 { true } else { false } }
+        let reason = "leases \(new.hasEnoughVoters ? "now have" : "lack") a witness server or a third node"
         return changesSuccessors ? [.controller(.reconsider(reason: reason, isUrgent: false))] : []
     }
 
@@ -93,7 +93,7 @@ struct AddressLeases: Sendable {
             version: isStandingIn ? document.version : nil, oldMembers: oldMembers, members: members,
             attributes: members.map { document.nodeState(of: $0)?.attributes },
             hasJoined: document.nodeState(of: cluster.settings.node)?.join == .member,
-            serving: hasEnoughVoters ? servers.filter { runs($0, in: cluster) } : [],
+            serving: report.hasEnoughVoters ? servers.filter { runs($0, in: cluster) } : [],
             down: cluster.settings.nodes.filter { isDown($0, in: cluster) }.map(\.id),
             phase: cluster.phase, witness: cluster.witness, isSettled: cluster.isSettled, isIdle: isIdle)
         guard present != basis else { return [] }
@@ -152,9 +152,8 @@ struct AddressLeases: Sendable {
 
     /// Returns whether this node stands in although the owner is back with a working link, or there is no owner.
     private func isUnwantedStandIn(_ entry: Entry, in cluster: ClusterView) -> Bool {
-        guard case .standingIn = states[entry.id], cluster.isSettled,
-            cluster.attribute(entry.attribute, of: cluster.settings.node)
-                == states[entry.id]?.text
+        guard case .standingIn = report.states[entry.id], cluster.isSettled,
+            cluster.attribute(entry.attribute, of: cluster.settings.node) == report.states[entry.id]?.text
         else { return false }
         return cluster.settings.nodes.allSatisfy { node in
             guard cluster.document.history(of: entry.id, on: node.id)?.operations.mayBeActive == true else {
@@ -186,7 +185,7 @@ struct AddressLeases: Sendable {
         for entry in entries {
             // The status reads only the owner's attribute, and deleting one during a move would delay the other addresses.
             let former = isIdle ? nil : submitted[entry.attribute].flatMap { LeaseState.isStandingIn($0) ? nil : $0 }
-            wanted[entry.attribute] = states[entry.id]?.text ?? former
+            wanted[entry.attribute] = report.states[entry.id]?.text ?? former
         }
         let present = state.attributes(withPrefix: LeaseState.attributePrefix)
         guard wanted != present || wanted != submitted else { return [] }
@@ -208,7 +207,7 @@ struct AddressLeases: Sendable {
     /// - Parameter successors: Node names by resource.
     func name(_ successors: [String: String], in cluster: ClusterView) -> [ComponentEffect] {
         guard cluster.isSettledDC else { return [] }
-        let successors = hasEnoughVoters ? successors : [:]
+        let successors = report.hasEnoughVoters ? successors : [:]
         return cluster.members.compactMap { member in
             guard let state = cluster.document.nodeState(of: member.node) else { return nil }
             let name = cluster.name(of: member.node)
