@@ -611,7 +611,8 @@ def test_node_is_fenced_if_the_processes_of_its_database_cannot_be_killed(new_cl
     cluster.sh("n1", "umount /var/wal; mkdir /var/middle; bindfs /var/disk /var/middle; bindfs --multithreaded /var/middle /var/wal")
     cluster.set_up()
     cluster.kill("n1", "^bindfs /var/disk ", signal.SIGSTOP)
-    cluster.expect("n1 to be fenced", lambda: cluster.fenced() == ["n1"], 0.5)
+    cluster.expect("the promotion of n2", lambda: cluster.role("n2") == "primary")
+    assert cluster.fenced() == ["n1"], "n2 was promoted beside a primary whose demotion had failed"
     cluster.start_writer()
     cluster.wait_for_commit(lambda commit: commit.node == "n2")
     assert not cluster.lost()
@@ -644,7 +645,9 @@ def test_primary_is_replaced_if_the_disk_of_its_data_or_a_tablespace_hangs(new_c
     cluster.kill("n1", WAL_DISK, signal.SIGSTOP)
     cluster.patience = 200
     cluster.wait_for_commit(lambda commit: commit.node == "n2")
-    assert "PostgreSQL hangs" in cluster.crm("status", "n2").stdout or cluster.fenced()
+    # If the killed processes are slow to exit, the demotion fails too, and the status shows the later failure.
+    status = cluster.crm("status", "n2").stdout
+    assert "PostgreSQL hangs" in status or "its disk does not answer" in status or cluster.fenced(), status
     assert not cluster.lost()
 
 

@@ -71,6 +71,8 @@ struct Resource: Sendable {
         static let internalResource = Flags(rawValue: 1 << 16)
         /// The resource's parameters depend on rules, so they may differ between nodes.
         static let ruleBasedParameters = Flags(rawValue: 1 << 17)
+        /// The instance counts as unpromoted so that it is stopped, but no demotion has succeeded.
+        static let undemoted = Flags(rawValue: 1 << 18)
     }
 
     /// The resource ID, such as `web`, or `web:1` for an instance.

@@ -54,6 +54,9 @@ extension ClusterReader {
             && !state.input.options.matchesPacemaker
         for operation in history { readOperation(operation, &reading) }
         noteDoubt(after: history, reading)
+        if placement[index].currentRole == .unpromoted, history.lastAction?.hold == .promoted {
+            state.resources[index].flags.insert(.undemoted)
+        }
         keepRecurring(history, index, on: node)
         let wasFailed = placement[index].flags.contains(.failed)
         finalizeState(index, on: node, max(reading.response, reading.lacksAgent ? .block : .ignore))

@@ -21,7 +21,7 @@ extension ConstraintReader {
         order(index, .stop, index, .stopped, .unrunnableFirstBlocks)
         if isPromotable {
             order(index, .demoted, index, .stop, .ordered)
-            if !guardsPromotion(index) { order(index, .running, index, .promote, .unrunnableFirstBlocks) }
+            if !promotesEarly(index) { order(index, .running, index, .promote, .unrunnableFirstBlocks) }
         }
         if traits.isOrdered {
             sortByNumber(instancesOf: index)
@@ -48,15 +48,18 @@ extension ConstraintReader {
             (.stopped, .start), (.stopped, .promote), (.demoted, .stop), (.demoted, .start), (.demoted, .promote),
             (.running, .promote), (.demote, .demoted),
         ]
-        for (first, then) in pairs where then != .promote || first == .demoted || !guardsPromotion(index) {
+        for (first, then) in pairs where then != .promote || first == .demoted || !promotesEarly(index) {
             order(index, first, index, then, .ordered)
         }
     }
 
-    /// Whether the agent itself knows who may be promoted. A promotion then waits for the demotion, but not for the stops
-    /// and starts of other instances.
-    private func guardsPromotion(_ clone: ResourceIndex) -> Bool {
-        children(of: clone).first.flatMap { state.resources[$0].agent }?.known.guardsPromotion == true
+    /// Whether a promotion waits only for the demotion, and not for the stops and starts of other instances.
+    ///
+    /// The agent itself must know who may be promoted. If a demotion has failed, only the stop ends the former primary.
+    private func promotesEarly(_ clone: ResourceIndex) -> Bool {
+        let instances = children(of: clone)
+        return instances.first.flatMap { state.resources[$0].agent }?.known.guardsPromotion == true
+            && !instances.contains { state.resources[$0].flags.contains(.undemoted) }
     }
 
     private mutating func orderPromotableInstances(_ index: ResourceIndex, _ traits: CloneTraits) {
