@@ -502,7 +502,8 @@ def test_strict_replication_continues_over_the_second_link(new_cluster):
 
 def test_standby_without_its_tablespace_is_neither_started_nor_left_to_take_over(new_cluster):
     cluster = new_cluster()
-    cluster.set_up()
+    # Otherwise the failover at the end would race the request for a copy.
+    cluster.set_up("refusal_timeout=1h")
     for name in cluster.nodes:
         cluster.sh(name, "install -d -o postgres /var/space")
     cluster.sql("n1", "create tablespace space location '/var/space'; create table kept () tablespace space")
@@ -524,7 +525,10 @@ def test_standby_without_its_tablespace_is_neither_started_nor_left_to_take_over
     # A checkpoint that still had to sync a file there would end the server.
     cluster.sql("n2", "checkpoint")
     cluster.sh("n2", "mount -t tmpfs tmpfs /var/space")
-    cluster.crm("--force postgresql rebuild db n1", check=False)
+    # Without its tablespace, the primary lets a standby leave the record only if its WAL advances.
+    cluster.start_writer(interval=0.2)
+    # The command would wait for a minute.
+    cluster.crm("--force postgresql rebuild db n1 </dev/null >/dev/null 2>&1 &")
     expect_status(cluster, "/var/space is empty on n2")
 
 
