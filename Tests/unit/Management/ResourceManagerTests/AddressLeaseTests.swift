@@ -1,5 +1,5 @@
 import Basics
-import CIBReading
+import CIB
 import ResourceManager
 import Testing
 import XMLTree

@@ -13,16 +13,17 @@ import XMLTree
         #expect(earlier.contains("data_stop_0") == waitsForStop)
     }
 
-    @Test(arguments: ["PostgreSQL", "Volume"])
-    func promotionWaitsForTheStopThatFollowsAFailedDemotion(agent: String) throws {
-        let earlier = try actionsBeforePromotion(agent, after: entry("demote", code: 1, hold: "promoted"))
+    /// A probe fails like this if the daemon has crashed during the demotion.
+    @Test(arguments: ["PostgreSQL", "Volume"], ["demote", "monitor"])
+    func promotionWaitsForTheStopOfAPrimaryThatHasNotBeenDemoted(agent: String, failed: String) throws {
+        let earlier = try actionsBeforePromotion(agent, after: entry(failed, code: 1, hold: "promoted"))
         #expect(earlier.contains("data_stop_0"))
     }
 
-    @Test(arguments: ["PostgreSQL", "Volume"], ["promoted", "started"])
-    func promotionWaitsForTheFencingAfterAFailedStopOnlyIfNoDemotionHasSucceeded(agent: String, hold: String) throws {
-        let earlier = try actionsBeforePromotion(agent, after: entry("stop", code: 1, hold: hold))
-        #expect(earlier.contains("stonith-n1-reboot") == (hold == "promoted"), "\(earlier)")
+    @Test(arguments: ["PostgreSQL", "Volume"])
+    func promotionWaitsForTheFencingAfterAFailedStop(agent: String) throws {
+        let earlier = try actionsBeforePromotion(agent, after: entry("stop", code: 1, hold: "promoted"))
+        #expect(earlier.contains("stonith-n1-reboot"))
     }
 
     private func entry(_ operation: String, code: Int = 0, hold: String) -> String {
