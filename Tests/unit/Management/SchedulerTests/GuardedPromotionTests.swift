@@ -31,7 +31,7 @@ import XMLTree
         return """
             <lrm_rsc_op id="data_last_0" operation="\(operation)" interval="0" call-id="1" rc-code="\(code)" op-status="0"
               transition-key="\(key)" transition-magic="0:\(code);\(key)" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"
-              hold="\(hold)"/>
+              crm-debug-origin="lockstep" hold="\(hold)"/>
             """
     }
 
