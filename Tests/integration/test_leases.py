@@ -157,6 +157,7 @@ def test_pulled_client_cable_moves_the_address_unless_all_have_lost_theirs(start
     wait_until_started_on(cluster, "n2")
     outages = cluster.crm("history outages", "n2")
     assert "failed on n1" in outages and outages.count("was down") == 1, outages
+    assert set(re.findall(r"until it was running on (\w+)", cluster.crm("history outages --details", "n2"))) == {"n2"}
     cluster.network.set_cable("n2", False, CLIENTS)
     time.sleep(2)
     assert cluster.has_address("n2") and not cluster.has_address("n1")

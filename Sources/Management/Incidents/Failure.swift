@@ -29,8 +29,6 @@ package struct Failure: Sendable, Equatable {
     var reason: String
     /// How often it has happened during the incident.
     var count = 1
-    /// For how many seconds the resource had been of no use before the cluster reacted.
-    package var unnoticedSeconds = 0.0
     /// Whether an administrator has confirmed that the node is down, in place of a fence device.
     package var isConfirmed = false
 

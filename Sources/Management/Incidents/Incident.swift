@@ -111,7 +111,7 @@ struct Incident: Sendable {
             failures.append(failure)
         }
         for resource in resources {
-            downtimes[resource, default: Downtime()].seconds += failure.unnoticedSeconds
+            downtimes[resource] = downtimes[resource] ?? Downtime()
             families.insert(context.family(resource))
         }
         // Whatever depends on an address is stopped before the address is.

@@ -326,9 +326,10 @@ package struct OutageRecorder: Sendable {
         ongoing[id]?.grounds = .proved
     }
 
-    /// Notes that the DC has requested a stop or a demotion.
-    package mutating func stopBegan(of id: String, on node: String, at now: Double) {
-        if nodes(of: id) == [node] { services[id]?.stopBegan = now }
+    /// Notes that the DC has requested a stop or a demotion. For a service that was already of no use, pass the time since when.
+    package mutating func stopBegan(of id: String, on node: String, at time: Double) {
+        guard let service = services[id], service.nodes == [node] else { return }
+        services[id]?.stopBegan = max(time, service.runningSince)
     }
 
     /// Notes that the DC has requested a live migration.

@@ -2,6 +2,7 @@ internal import APIMessages
 import APIMessages
 import Agents
 import Basics
+import Executor
 
 // Routes events to the outages, alerts and notifications.
 extension ResourceManagerNode {
@@ -26,6 +27,13 @@ extension ResourceManagerNode {
         perform(alerts.outages.update(in: surroundings))
     }
 
+    /// Tells the outages of an action that the DC has requested.
+    mutating func observeOutages(before order: ActionRequest) {
+        let (resource, isStop) = (order.request.resource, order.request.operation == "stop")
+        let isCutOff = isStop && findingDetails(.linkDown, resource, cluster.name(of: order.place)) != nil
+        alerts.outages.actionBegan(order, cutOff: isCutOff ? operations.links.delay(of: resource) : .zero, in: cluster)
+    }
+
     mutating func alertFinished(_ run: AgentRunID, _ outcome: AgentOutcome) {
         if run >= Notifications.firstRun { return tellNotifications(.agentFinished(run, outcome)) }
         perform(alerts.agentFinished(run, outcome) + alerts.changedFindings())
@@ -37,7 +45,7 @@ extension ResourceManagerNode {
         let surroundings = IncidentObserver.Surroundings(
             cluster: cluster, isIdle: activity == .idle, outages: alerts.outages,
             dependencies: configuration.dependencies,
-            links: operations.links, finding: findingDetails)
+            finding: findingDetails)
         perform(alerts.notifications.receive(input(), in: surroundings) + alerts.changedFindings())
     }
 }

@@ -98,7 +98,7 @@ extension ResourceManagerNode {
                 perform(tasks.actionBegan(in: cluster))
             }
             remotes.noteParameters(of: order)
-            alerts.outages.actionBegan(order, in: cluster)
+            observeOutages(before: order)
             if cluster.isMember(order.node) { expectArrival(of: order.request) }
             perform(transitions.actionDelivered(order, from: sender.node, in: cluster))
         case .reported(let report):

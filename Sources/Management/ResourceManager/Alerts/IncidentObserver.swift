@@ -14,7 +14,6 @@ struct IncidentObserver: Sendable {
         let isIdle: Bool
         let outages: Outages
         let dependencies: ResourceDependencies
-        let links: ServiceLinks
         /// Returns the detail of a node's finding about a resource.
         let finding: (_ kind: NodeFinding.Kind, _ resource: String, _ node: String) -> String?
     }
@@ -63,7 +62,6 @@ struct IncidentObserver: Sendable {
         {
             failure = Failure(
                 .linkDown(address: service.id), on: node, reason: "\(interface) has no carrier or no address")
-            failure.unnoticedSeconds = Double(surroundings.links.delay(of: resource).milliseconds) / 1000
         } else {
             return
         }

@@ -137,7 +137,8 @@ struct Outages: Sendable {
         haveNodesChanged = true
     }
 
-    mutating func actionBegan(_ order: ActionRequest, in cluster: ClusterView) {
+    /// - Parameter cutOff: For how long the resource has been out of its clients' reach, because its link is dead.
+    mutating func actionBegan(_ order: ActionRequest, cutOff: Duration, in cluster: ClusterView) {
         guard order.cancels == nil, let service = catalog.service(ofHistory: order.request.resource) else { return }
         let (id, now) = (service.id, cluster.now.seconds)
         switch order.request.operation {
@@ -148,7 +149,9 @@ struct Outages: Sendable {
             recorder.activationBegan(of: id)
             changed.insert(id)
         case "migrate_to": recorder.migrationBegan(of: id)
-        case "stop", "demote": recorder.stopBegan(of: id, on: cluster.name(of: order.place), at: now)
+        case "stop", "demote":
+            let since = now - Double(cutOff.milliseconds) / 1000
+            recorder.stopBegan(of: id, on: cluster.name(of: order.place), at: since)
         default: break
         }
     }
@@ -201,7 +204,8 @@ struct Outages: Sendable {
                     }
                     if let event = recorder.observe(id, before, at: moment) { effects.append(.publish(.outage(event))) }
                 }
-                reading?.states[standIn.name] = .started
+                // The owner's history still shows the address, but its lease has ended.
+                reading?.states = [standIn.name: .started]
                 reading?.secondsUntilStandIn = silence
             }
             if let event = recorder.observe(id, reading, at: moment) { effects.append(.publish(.outage(event))) }

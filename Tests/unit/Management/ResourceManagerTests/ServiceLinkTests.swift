@@ -2,6 +2,7 @@ import APIMessages
 import Agents
 import Basics
 import CIB
+import Incidents
 import ResourceManager
 import Testing
 import XMLTree
@@ -42,6 +43,18 @@ import XMLTree
         #expect(cluster[2].status.findings["n1"] == [NodeFinding(subject: "b", kind: .linkDown, detail: "eth1")])
         #expect(holders(cluster, after: [1: []]) == [1])
         #expect(!cluster[1].document.root.compact().contains("fail-count") && cluster.violations.isEmpty)
+    }
+
+    @Test func outageOfAnAddressIncludesTheTimeForWhichItsLinkWasDead() throws {
+        let cluster = try pair()
+        cluster.run(.seconds(10))
+        #expect(holders(cluster, after: [1: ["b"]]) == [2])
+        var seconds: [String: Int] = [:]
+        for event in cluster.nodes[1].events {
+            guard case .outage(let event) = event.kind, event.step == .ended else { continue }
+            seconds[event.outage.resource] = Int(event.outage.seconds)
+        }
+        #expect(seconds == ["a": 0, "b": 3])
     }
 
     @Test(arguments: ["a", "b"]) func groupStaysIfEveryNodeHasADeadLink(other: String) throws {
